@@ -40,6 +40,7 @@
     <maven.test.skip>false</maven.test.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- The code generator's executables are missing on Central from 1.84.0 to 1.85.1; older generated code runs on a newer runtime. -->
     <grpc-codegen.version>1.83.1</grpc-codegen.version>
@@ -297,7 +298,7 @@
           <configuration>
             <argLine>${jvm.flags} ${test.memory} ${test.tuning} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${test.tags}</groups>
-            <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
+            <environmentVariables><LC_ALL>${test.locale}</LC_ALL><AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED></environmentVariables>
             <excludedEnvironmentVariables>${test.hidden.variables}</excludedEnvironmentVariables>
             <systemPropertyVariables><test.checkout>${maven.multiModuleProjectDirectory}</test.checkout></systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
@@ -314,7 +315,7 @@
           <configuration>
             <argLine>${jvm.flags} ${test.memory} ${test.tuning} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${it.tags}</groups>
-            <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
+            <environmentVariables><LC_ALL>${test.locale}</LC_ALL><AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED></environmentVariables>
             <excludedEnvironmentVariables>${test.hidden.variables}</excludedEnvironmentVariables>
             <systemPropertyVariables><test.checkout>${maven.multiModuleProjectDirectory}</test.checkout></systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>

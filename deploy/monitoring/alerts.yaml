@@ -233,6 +233,20 @@ groups:
         annotations:
           summary: The time of a linked cluster differs from this one's by over two seconds.
           next: kvctl link status
+      - alert: QuorateSnapshotOld
+        # For a nightly job. The age counts from the start of a snapshot, so this leaves six hours for the upload.
+        expr: min by (job) (quorate_snapshot_stored_age_seconds >= 0) > 30 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: The last good snapshot in the store is over 30 hours old.
+          next: kvctl snapshot ls --stored
+      - alert: QuorateSnapshotMissing
+        expr: max by (job) (quorate_snapshot_stored_age_seconds and quorate_snapshot_store_configured == 1) < 0
+        for: 30h
+        labels: {severity: warning}
+        annotations:
+          summary: The nodes have a store, and for 30 hours have found no good snapshot of this cluster in it.
+          next: kvctl snapshot ls --stored
       - alert: QuorateNodesNeeded
         expr: max by (job) (quorate_scaling_needed_nodes - quorate_scaling_nodes) > 0
         for: 15m

@@ -1,5 +1,8 @@
 package dev.quorate.cli.cluster;
 
+import dev.quorate.proto.admin.v1.RestoreClusterRequest;
+import dev.quorate.proto.admin.v1.RestoreClusterResponse;
+import picocli.CommandLine.Mixin;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonArray;
@@ -36,14 +39,15 @@ import picocli.CommandLine.Option;
             "",
             "With your own CA, it also prints the token of the user 'admin'. " + WaitingNodes.LOST_TOKEN + ".",
             "",
-            "With --founders, --out, --own-hosts or --insecure, or if no node waits, it writes bootstrap files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
+            "With --members, --out, --own-hosts or --insecure, or if no node waits, it writes bootstrap files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
             "",
-            "Examples:",
+            "With --from-snapshot, each node fetches its part from the store that snapshots.store names. As many nodes must wait as the snapshot has members. If the command is interrupted, the nodes go on, and the same command shows their progress.",
+"", "Examples:",
             "  kvctl cert ca --out ca.pem                once; copy it to each machine",
             "  kvnode run --ca ca.pem --seeds a,b,c      on each machine",
             "  kvctl cluster init --nodes 3              once, on one of them",
-            "  kvctl cluster init --like east.family --name west",
-            "  kvctl cluster init --out conf --founders a:7400,b:7400,c:7400 --insecure"
+            "  kvctl cluster init --like east.family --name west", "  kvctl cluster init --from-snapshot friday",
+            "  kvctl cluster init --out conf --members a:7400,b:7400,c:7400 --insecure"
         })
 public final class ClusterInitCommand extends KvctlCommand {
     /** The largest that takes two bytes in a version. */
@@ -59,7 +63,7 @@ public final class ClusterInitCommand extends KvctlCommand {
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
-            description = "Time limit for missing nodes. Default: 10s, with --nodes 60s.")
+            description = "Time limit for missing nodes. Default: 10s, with --nodes or --from-snapshot 60s.")
     private @Nullable Duration patience;
 
     @Option(
@@ -76,7 +80,7 @@ public final class ClusterInitCommand extends KvctlCommand {
     private Path out;
 
     @Option(
-            names = "--founders",
+            names = {"--members", "--founders"},
             paramLabel = "HOST:PORT",
             split = ",",
             defaultValue = "127.0.0.1:7400",
@@ -133,17 +137,21 @@ public final class ClusterInitCommand extends KvctlCommand {
             description = "With your own CA: write the token of the user 'admin' to this new file, with mode 0600.")
     private @Nullable Path tokenOut;
 
+@Mixin private RestoreOptions restore;
+
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
         check();
-        Path model = like == null ? null : terminal().workingDirectory().resolve(like);
+Optional<RestoreClusterRequest> fromSnapshot = restore.request();
+if (fromSnapshot.isPresent()) { restore(fromSnapshot.get()); return ExitCode.OK; }
+Path model = like == null ? null : terminal().workingDirectory().resolve(like);
         Optional<ByteString> family = model == null ? Optional.empty() : FamilyFile.read(model);
         boolean forNodes = family.isPresent() || given("--nodes", "--wait", "--token-out");
         boolean forFiles =
-                given("--founders", "--out", "--own-hosts", "--insecure") || model != null && family.isEmpty();
+                given("--members", "--out", "--own-hosts", "--insecure") || model != null && family.isEmpty();
         require(
                 !forNodes || !forFiles,
-                "--nodes, --wait, --token-out and a file of 'kvctl cluster family' are for nodes that wait; --founders, --out, --own-hosts, --insecure and a node's configuration are for bootstrap files");
+                "--nodes, --wait, --token-out and a file of 'kvctl cluster family' are for nodes that wait; --members, --out, --own-hosts, --insecure and a node's configuration are for bootstrap files");
         if (forFiles || !foundWaitingNodes(family.orElse(ByteString.EMPTY), forNodes || hasAuthority())) {
             writeFiles(
                     model == null ? null : FoundingFile.read(model, terminal().environment()));
@@ -151,7 +159,22 @@ public final class ClusterInitCommand extends KvctlCommand {
         return ExitCode.OK;
     }
 
-    private boolean given(String... names) {
+    private void restore(RestoreClusterRequest request) throws InterruptedException {
+for (String option : List.of("--number", "--out", "--members", "--name", "--replicas", "--slots", "--own-hosts", "--insecure", "--like", "--token-only", "--token-out")) {
+require(!given(option), "--from-snapshot takes the settings and users of the snapshot, so it excludes " + option);
+}
+RestoreClusterResponse cluster = new ClusterRestore(Endpoint.of(options()), options().timeout(), this::say).run(request.toBuilder().setNodes(nodes).build(), patience == null ? WAIT_FOR_NUMBER : patience);
+Table table = new Table("NODE", "ADDRESS", "RACK");
+cluster.getNodesList().forEach(node -> table.row(node.getId(), node.getPeerAddress(), node.getRack()));
+result(ClusterRestore.json(cluster), table.toString());
+terminal().out().flush();
+say("cluster " + cluster.getClusterId() + " is restored from snapshot " + cluster.getSnapshotName());
+say(RestoreOptions.SWITCHED_OFF);
+say(FenceOption.note(request.getFenceAbove()));
+say("next: check 'kvctl cluster status', and restart your applications");
+}
+
+private boolean given(String... names) {
         return Stream.of(names).anyMatch(spec().commandLine().getParseResult()::hasMatchedOption);
     }
 
@@ -190,7 +213,7 @@ public final class ClusterInitCommand extends KvctlCommand {
         List<Endpoint> endpoints = Endpoint.of(options());
         WaitingNodes waiting = new WaitingNodes(endpoints, options().timeout(), this::say);
         Optional<InitClusterResponse> founded =
-                waiting.found(request, patience != null ? patience : nodes == 0 ? WAIT : WAIT_FOR_NUMBER, expected);
+                waiting.found(stubs -> stubs.founding().initCluster(request), patience != null ? patience : nodes == 0 ? WAIT : WAIT_FOR_NUMBER, expected);
         if (founded.isEmpty()) {
             say("no node at " + endpoints.get(0) + " waits for a cluster, so this writes bootstrap files");
             return false;

@@ -48,7 +48,7 @@ final class WaitingNodes {
      * @param expected whether the user counts on waiting nodes
      * @return empty if none was expected, and there is none
      */
-    Optional<InitClusterResponse> found(InitClusterRequest request, Duration patience, boolean expected)
+    <T> Optional<T> found(ClusterConnection.Call<T> request, Duration patience, boolean expected)
             throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         boolean known = expected;
@@ -100,9 +100,12 @@ final class WaitingNodes {
         return new ClusterConnection(files.map(NodeFiles::endpoints).orElse(endpoints), timeout);
     }
 
-    private InitClusterResponse ask(Stubs stubs, InitClusterRequest request) {
+    /** Whether the last call has failed because the node has a cluster. */
+boolean metMember() { return refusal.flatMap(NodeError::reason).filter("ALREADY_FOUNDED"::equals).isPresent(); }
+
+private <T> T ask(Stubs stubs, ClusterConnection.Call<T> request) {
         try {
-            return stubs.founding().initCluster(request);
+            return request.on(stubs);
         } catch (StatusRuntimeException failed) {
             refusal = Optional.ofNullable(StatusProto.fromThrowable(failed))
                     .filter(status -> NodeError.reason(status).isPresent());
@@ -120,7 +123,7 @@ final class WaitingNodes {
             return new CommandFailure(
                     failure.exitCode(),
                     failure.text(),
-                    "the cluster is founded already, unless the node is on another machine: then run this there, or give --ca ca.pem. "
+                    "the cluster is bootstrapped already, unless the node is on another machine: then run this there, or give --ca ca.pem. "
                             + LOST_TOKEN,
                     failure);
         }
@@ -131,7 +134,7 @@ final class WaitingNodes {
     }
 
     /** Whether a node has refused the caller. */
-    private static boolean isClosed(CommandFailure failure) {
+    static boolean isClosed(CommandFailure failure) {
         return failure.text().contains("requires TLS") || failure.exitCode() == ExitCode.DENIED;
     }
 
@@ -154,7 +157,7 @@ final class WaitingNodes {
             }
             Thread.sleep(PAUSE_MILLIS);
         }
-        progress.accept("warning: the cluster is founded, and not ready after " + START_PATIENCE.toSeconds()
+        progress.accept("warning: the cluster is bootstrapped, and not ready after " + START_PATIENCE.toSeconds()
                 + " s: see 'kvctl cluster status', and the nodes' logs");
         return files.isPresent();
     }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.proto.admin.v1.SnapshotStoreServiceGrpc;
 import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
@@ -103,7 +104,9 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
         return SnapshotServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
     }
 
-    public GetAutoscaleResponse getAutoscale() {
+    public SnapshotStoreServiceGrpc.SnapshotStoreServiceBlockingStub snapshotStore() { return SnapshotStoreServiceGrpc.newBlockingStub(channel).withDeadline(deadline); }
+
+public GetAutoscaleResponse getAutoscale() {
         return autoscale().getAutoscale(GetAutoscaleRequest.getDefaultInstance());
     }
 

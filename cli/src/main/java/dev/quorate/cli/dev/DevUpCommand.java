@@ -227,7 +227,7 @@ public final class DevUpCommand extends DevCommand {
     private void restore(SnapshotParts parts) throws IOException, InterruptedException {
         LocalRestore restore = new LocalRestore(top(), parts, launcher(), this::say);
         boolean heapIsGiven = spec().commandLine().getParseResult().hasMatchedOption("--heap");
-        restore.run(heapIsGiven ? heap : restore.heapInPlaceOf(heap), snapshot.salvage);
+        restore.run(heapIsGiven ? heap : restore.heapInPlaceOf(heap), snapshot.salvage, snapshot.fence.above());
     }
 
     private void requireAuthority() throws IOException {

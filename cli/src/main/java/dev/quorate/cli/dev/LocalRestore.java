@@ -1,5 +1,7 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.cluster.FenceOption;
+import dev.quorate.cli.cluster.RestoreOptions;
 import dev.quorate.cli.backup.Workers;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -66,7 +68,7 @@ public final class LocalRestore {
             throws IOException, InterruptedException {
         LocalRestore restore = new LocalRestore(folder, parts, launcher, progress);
         restore.temporary = true;
-        restore.run(heap, false);
+        restore.run(heap, false, 0);
     }
 
     /** A node that started without its data would wait for a cluster. */
@@ -95,9 +97,13 @@ public final class LocalRestore {
     }
 
     /** Call with the folder locked. */
-    void run(String heap, boolean salvage) throws IOException, InterruptedException {
+    void run(String heap, boolean salvage, long fenceAbove) throws IOException, InterruptedException {
         ClusterFile cluster = folder.read().orElse(null);
-        if (cluster != null && earlierPlan(folder.restoredPlan()) != null) {
+        RestorePlan completed = cluster == null ? null : earlierPlan(folder.restoredPlan());
+if (completed != null) {
+if (completed.getFenceAbove() < fenceAbove) {
+throw CommandFailure.precondition(folder.root() + " is restored already, without --fence-above " + fenceAbove, "restore the snapshot in another folder with --dir");
+}
             progress.accept(folder.root() + " is restored from " + parts.title()
                     + " already, and keeps what was written since");
             return;
@@ -109,21 +115,21 @@ public final class LocalRestore {
                         folder.root() + " holds a cluster that is not from " + parts.title(),
                         holdsAPart() ? "restore it in another folder with --dir" : DevUpCommand.OTHER_CLUSTER);
             }
-            if (!unfinished.getMembersList().stream()
+            if (unfinished.getFenceAbove() < fenceAbove || !unfinished.getMembersList().stream()
                     .allMatch(member -> member.getHasPart() == parts.parts().containsKey(member.getNode()))) {
-                progress.accept("the unfinished restore was planned with other parts: beginning again");
+                progress.accept("the unfinished restore was planned with other parts or options: beginning again");
                 for (ClusterFile.Node node : cluster.nodes()) {
                     folder.wipeData(node);
                 }
                 cluster = null;
             }
         }
-        restoreAll(cluster == null ? create(heap) : cluster, salvage);
+        restoreAll(cluster == null ? create(heap, fenceAbove) : cluster, salvage);
         Files.move(folder.restorePlan(), folder.restoredPlan(), StandardCopyOption.ATOMIC_MOVE);
-        progress.accept(SnapshotParts.SWITCHED_OFF);
+        progress.accept(RestoreOptions.SWITCHED_OFF); progress.accept(FenceOption.note(fenceAbove));
     }
 
-    /** Null unless the file has a plan for this snapshot. */
+    
     /** Then wiping the cluster would delete the snapshot. */
     private boolean holdsAPart() throws IOException {
         for (SnapshotParts.Part part : parts.parts().values()) {
@@ -134,7 +140,8 @@ public final class LocalRestore {
         return false;
     }
 
-    private @Nullable RestorePlan earlierPlan(Path file) throws IOException {
+    /** Null unless the file has a plan for this snapshot. */
+private @Nullable RestorePlan earlierPlan(Path file) throws IOException {
         if (Files.notExists(file)) {
             return null;
         }
@@ -142,7 +149,7 @@ public final class LocalRestore {
         return plan.getSnapshotId().equals(parts.common().getSnapshot().getId()) ? plan : null;
     }
 
-    private ClusterFile create(String heap) throws IOException {
+    private ClusterFile create(String heap, long fenceAbove) throws IOException {
         List<SnapshotMember> members = parts.common().getMembersList();
         Iterator<Integer> ports = (temporary
                         ? FreePorts.temporaryTriples(members.size())
@@ -157,7 +164,7 @@ public final class LocalRestore {
         RestorePlan plan = parts.plan(id -> {
             ClusterFile.Node node = Objects.requireNonNull(nodes.get(id));
             return new MemberAddresses(node.clientAddress(), node.peerAddress(), node.adminAddress());
-        });
+        }, fenceAbove);
         ClusterFile cluster =
                 new ClusterFile(plan.getClusterId(), replicas(), List.copyOf(nodes.values()), Optional.empty());
         if (parts.common().getRequiresTls()) {

@@ -1,5 +1,8 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.cluster.FenceOption;
+import dev.quorate.cli.cluster.RestoreOptions;
+import picocli.CommandLine.Mixin;
 import dev.quorate.cli.snapshot.SnapshotParts;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Terminal;
@@ -22,18 +25,20 @@ final class SnapshotOptions {
     @Nullable
     String wanted;
 
-    @Option(names = "--unsafe", description = SnapshotParts.UNSAFE_HELP)
+    @Option(names = "--unsafe", description = RestoreOptions.UNSAFE_HELP)
     boolean unsafe;
 
     @Option(names = "--salvage", description = "Restore the parts even if some of their runs are missing or damaged.")
     boolean salvage;
+
+@Mixin FenceOption fence;
 
     /** Null without a snapshot. */
     @Nullable
     SnapshotParts read(Terminal terminal) {
         if (places.isEmpty()) {
             CommandFailure.require(
-                    wanted == null && !unsafe && !salvage, "--name, --unsafe and --salvage need --from-snapshot");
+                    wanted == null && !unsafe && !salvage, "--name, --unsafe and --salvage need --from-snapshot"); CommandFailure.require(fence.above() == 0, "--fence-above needs --from-snapshot");
             return null;
         }
         SnapshotParts parts = SnapshotParts.read(

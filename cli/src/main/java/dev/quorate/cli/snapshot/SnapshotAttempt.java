@@ -57,10 +57,10 @@ final class SnapshotAttempt {
     }
 
     /** Returns when each member has taken its part, or has failed. */
-    void take(Collection<String> members) throws InterruptedException {
+    void take(Collection<String> members, boolean forUpload) throws InterruptedException {
         toDiscard.addAll(members);
         BeginSnapshotRequest begin =
-                BeginSnapshotRequest.newBuilder().setName(name).setId(id).build();
+                BeginSnapshotRequest.newBuilder().setName(name).setId(id).setForUpload(forUpload).build();
         SnapshotNodes.Answers<?> begun = nodes.ask(members, "begin", stub -> stub.beginSnapshot(begin));
         begun.problems().forEach(this::leaveOut);
         // Another command may have finished a snapshot of this name since the members listed theirs.

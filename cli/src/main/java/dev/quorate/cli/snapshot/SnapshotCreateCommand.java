@@ -1,5 +1,11 @@
 package dev.quorate.cli.snapshot;
 
+import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.terminal.CommandFailure;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.MetricsFile;
 import dev.quorate.cli.connect.AdminConnection;
@@ -20,26 +26,35 @@ import picocli.CommandLine.Parameters;
 /** Has a {@link SnapshotTaking} done, and prints where the parts are. */
 @Command(
         name = "create",
-        description = "Let each node keep its present data in the folder snapshots/NAME of its data directory.",
+        description = "Take a snapshot of all nodes, and send it to their store or keep it on their disks.",
         footer = {
             "",
-            "The snapshot has every strict write that was acknowledged before the command began. It stays on the nodes' own"
-                    + " disks, so copy the folders elsewhere. Nodes may be missing if the others have all acknowledged writes;"
+            "The snapshot has every strict write that was acknowledged before the command began. Without --upload it stays in the folder snapshots/NAME of each data"
++ " directory, so copy the folders elsewhere. Nodes may be missing if the others have all acknowledged writes;"
                     + " otherwise it exits with 5. It exits with 9 if a node fails at the very end, and the same command then completes the snapshot.",
             "",
-            "Examples:",
+            "With --upload, each node sends its part to the store that snapshots.store names, and then deletes it locally. It exits with 9 if the snapshot is stored, but a node's upload or the removal of expired snapshots has failed.",
+"", "Examples:", "  kvctl snapshot create --upload --keep 14d",
             "  kvctl snapshot create friday",
             "  kvctl snapshot create friday --wait 2h -o json"
         })
 final class SnapshotCreateCommand extends KvctlCommand {
-    @Parameters(paramLabel = "NAME", description = "A letter or digit, and up to 63 of A-Z a-z 0-9 . _ -")
-    private String name;
+    private static final DateTimeFormatter TIME_AS_NAME = DateTimeFormatter.ofPattern("uuuu-MM-dd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+@Parameters(arity = "0..1", paramLabel = "NAME", description = "A letter or digit, and up to 63 of A-Z a-z 0-9 . _ - Default: the time in UTC, such as 2031-05-02-030000.")
+private @Nullable String givenName;
+
+@Option(names = "--upload", description = "Send the snapshot to the store, and remove the expired ones there.")
+private boolean upload;
+
+@Option(names = "--keep", paramLabel = "DURATION", description = "With --upload: keep it for at least this long, such as 14d. Default: until 'snapshot rm --stored'.")
+private @Nullable Duration keep;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "10m",
-            description = "Time limit for moving slots to arrive, which must happen first. Default: ${DEFAULT-VALUE}.")
+            description = "Time limit for moving slots to arrive, and for another upload to end. Default: ${DEFAULT-VALUE}.")
     private Duration patience;
 
     @Option(
@@ -60,19 +75,23 @@ final class SnapshotCreateCommand extends KvctlCommand {
 
     @Override
     protected ExitCode run() throws InterruptedException {
-        SnapshotNames.check(name);
+        if (givenName != null) { SnapshotNames.check(givenName); }
+CommandFailure.require(keep == null || upload, "--keep needs --upload");
+CommandFailure.require(keep == null || keep.toSeconds() >= 1, "--keep must be at least 1s");
         MetricsFile metrics = metricsFile == null
                 ? null
                 : new MetricsFile(terminal().workingDirectory().resolve(metricsFile), "snapshot");
         try (SignalAsInterrupt ignored = new SignalAsInterrupt();
                 AdminConnection admin = AdminConnection.of(options())) {
             Levels.requireRunsAndChanges(admin.topology(), "snapshot create");
-            SnapshotTaking taking = new SnapshotTaking(
-                    new SnapshotTaking.Order(name, unsafe, patience, pause), admin, options(), this::say);
+            if (upload) { return upload(admin, metrics); }
+String name = name();
+SnapshotTaking taking = new SnapshotTaking(
+                    new SnapshotTaking.Order(name, unsafe, false, patience, pause), admin, options(), this::say);
             TakenSnapshot taken = taking.take();
             String clusterId = admin.topology().getClusterId();
             if (options().json()) {
-                printJson(json(taken, clusterId, taking));
+                printJson(json(name, taken, clusterId, taking));
             } else {
                 Table table = new Table("NODE", "HOST", "FOLDER", "SIZE");
                 taken.parts()
@@ -80,7 +99,7 @@ final class SnapshotCreateCommand extends KvctlCommand {
                                 node, taking.host(node), part.getFolder(), Quantities.bytes(part.getBytes())));
                 print(table);
             }
-            explain(taken);
+            explain(name, taken);
             if (metrics != null) {
                 metrics.succeeded(clusterId, taken.start());
             }
@@ -88,7 +107,23 @@ final class SnapshotCreateCommand extends KvctlCommand {
         return ExitCode.OK;
     }
 
-    private void explain(TakenSnapshot taken) {
+    private String name() { return givenName == null ? TIME_AS_NAME.format(Instant.now()) : givenName; }
+
+private ExitCode upload(AdminConnection admin, @Nullable MetricsFile metrics) throws InterruptedException {
+UploadedSnapshot uploaded;
+try (StoreNodes nodes = new StoreNodes(options(), ClusterChanges.cluster(admin), this::say)) {
+nodes.reserve(patience);
+SnapshotTaking.Order order = new SnapshotTaking.Order(name(), unsafe, true, patience, pause);
+uploaded = new SnapshotUpload(nodes, order, keep).run(new SnapshotTaking(order, admin, options(), this::say));
+}
+if (options().json()) { printJson(uploaded.json()); } else { print(uploaded.table()); }
+uploaded.explain(this::say);
+if (metrics != null) { metrics.succeeded(admin.topology().getClusterId(), uploaded.taken().start()); }
+uploaded.requireNoFailure();
+return ExitCode.OK;
+}
+
+private void explain(String name, TakenSnapshot taken) {
         taken.missing().forEach((node, cause) -> say("warning: " + node + " has no part: " + cause));
         taken.verdict()
                 .getRecoveringList()
@@ -107,7 +142,7 @@ final class SnapshotCreateCommand extends KvctlCommand {
         say("next: copy each folder off its machine, then: " + options().inSameCluster("kvctl snapshot rm " + name));
     }
 
-    private JsonObject json(TakenSnapshot taken, String clusterId, SnapshotTaking taking) {
+    private JsonObject json(String name, TakenSnapshot taken, String clusterId, SnapshotTaking taking) {
         JsonObject json = new JsonObject();
         json.addProperty("name", name);
         json.addProperty("id", taken.id());

@@ -1,5 +1,10 @@
 package dev.quorate.cli.snapshot;
 
+import dev.quorate.cli.cluster.ClusterRestore;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.proto.admin.v1.StartStoreJobRequest;
+import dev.quorate.proto.admin.v1.StoreListing;
+import picocli.CommandLine.Option;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
@@ -24,15 +29,15 @@ import picocli.CommandLine.Command;
 /** Sets the parts on all nodes against those that their lists name. */
 @Command(
         name = "ls",
-        description = "List the parts of all snapshots on the nodes.",
+        description = "List the parts of all snapshots on the nodes, or the snapshots in their store.",
         footer = {
             "",
             "OWN is the space that only this part keeps. STATE is finished, unfinished or damaged; missing if the other parts"
                     + " name this one; none if the snapshot was taken without the node; or unknown if the node does not answer."
                     + " Exits with 9 if a node does not answer.",
             "",
-            "Example:",
-            "  kvctl snapshot ls"
+            "With --stored, STATE is complete; unsafe if it was stored with too few parts; damaged if 'snapshot verify' has found that; suspect if it may share a damaged file; or incomplete. NODES is how many its restore needs.",
+"", "Examples:", "  kvctl snapshot ls", "  kvctl snapshot ls --stored"
         })
 final class SnapshotLsCommand extends KvctlCommand {
     /** @param part null if the node shows none */
@@ -43,8 +48,11 @@ final class SnapshotLsCommand extends KvctlCommand {
             String state,
             @Nullable StoredSnapshot part) {}
 
-    @Override
-    protected ExitCode run() throws InterruptedException {
+    @Option(names = "--stored", description = "List the snapshots of all clusters in the store. A node that waits for a cluster answers too.")
+private boolean stored;
+
+@Override
+    protected ExitCode run() throws InterruptedException { if (stored) { listStored(); return ExitCode.OK; }
         SnapshotNodes.Answers<ListSnapshotsResponse> listed;
         List<String> members;
         try (SnapshotNodes nodes =
@@ -68,7 +76,19 @@ final class SnapshotLsCommand extends KvctlCommand {
         return listed.problems().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private static List<Line> linesOf(
+    private void listStored() throws InterruptedException {
+StoreListing listing = new ClusterRestore(Endpoint.of(options()), options().timeout(), this::say).stored().orElse(null);
+if (listing == null) {
+try (StoreNodes nodes = StoreNodes.of(options(), this::say)) {
+listing = nodes.onAny(StartStoreJobRequest.newBuilder().setList(StartStoreJobRequest.ListJob.getDefaultInstance()), "the store cannot be listed").getListing();
+}
+}
+if (options().json()) { printJson(StoredSnapshots.json(listing));
+} else if (listing.getSnapshotsCount() == 0) { say("no snapshots in " + listing.getStore());
+} else { print(StoredSnapshots.table(listing)); }
+}
+
+private static List<Line> linesOf(
             String name, List<String> members, SnapshotNodes.Answers<ListSnapshotsResponse> listed) {
         SortedMap<String, StoredSnapshot> parts = SnapshotNodes.named(name, listed);
         SortedMap<String, String> promisedIds = SnapshotNames.byNode();

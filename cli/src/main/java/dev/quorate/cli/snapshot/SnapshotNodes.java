@@ -72,7 +72,7 @@ final class SnapshotNodes implements AutoCloseable {
         return endpoint(node).host();
     }
 
-    private Endpoint endpoint(String node) {
+    Endpoint endpoint(String node) {
         return known.at(Objects.requireNonNull(addresses.get(node))).expecting(expected);
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.cli.snapshot;
 
+import dev.quorate.proto.files.RestorePlans;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.FinishSnapshotRequest;
@@ -21,16 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The parts of one snapshot that are at hand for a restore, as their lists describe them. */
 public final class SnapshotParts {
     public static final String NAME_HELP = "The name or id of the snapshot, if the folders hold several.";
-    public static final String UNSAFE_HELP =
-            "Restore it even if so many parts are missing that acknowledged writes may be lost, and deleted values may return.";
-
-    /** What a restore leaves for the operator to turn on again (rules.md B8). */
-    public static final String SWITCHED_OFF =
-            "the restored cluster has a new id and no links, and starts with autoscaling"
-                    + " and the replacement of dead nodes switched off";
-
-    private static final String PLAN_FORMAT = "quorate.restore.v1";
-    private static final int KEY_BYTES = 32;
+    
 
     /** One node's list, and where it is. */
     public record Part(Path file, SnapshotList list) {
@@ -113,15 +105,7 @@ public final class SnapshotParts {
 
     /** The buckets that may lack acknowledged writes after a restore from these parts. */
     List<String> incompleteBuckets() {
-        return common().getQuorumsList().stream()
-                .filter(quorum -> quorum.getNodesList().stream()
-                                .filter(parts::containsKey)
-                                .count()
-                        < quorum.getNeeded())
-                .flatMap(quorum -> quorum.getBucketsList().stream())
-                .distinct()
-                .sorted()
-                .toList();
+        return RestorePlans.incompleteBuckets(common().getQuorumsList(), parts.keySet());
     }
 
     /** Fails if acknowledged writes may be lost, unless the operator accepts that. Warns of each member without a part. */
@@ -135,8 +119,7 @@ public final class SnapshotParts {
             }
         }
         List<String> incomplete = incompleteBuckets();
-        String risk = "acknowledged writes to " + String.join(", ", incomplete)
-                + " may be lost, and values that were deleted there may return";
+        String risk = RestorePlans.risk(incomplete);
         if (!incomplete.isEmpty() && !unsafe) {
             common().getSnapshot().getReportsList().stream()
                     .filter(report -> !report.getRecoveringSlots().isEmpty())
@@ -158,26 +141,12 @@ public final class SnapshotParts {
      *
      * @param homes the addresses of a member, by its id
      */
-    public RestorePlan plan(Function<String, MemberAddresses> homes) {
-        byte[] key = new byte[KEY_BYTES];
-        new SecureRandom().nextBytes(key);
-        RestorePlan.Builder plan = RestorePlan.newBuilder()
-                .setFormat(PLAN_FORMAT)
-                .setSnapshotName(common().getSnapshot().getName())
-                .setSnapshotId(common().getSnapshot().getId())
-                .setClusterId(UUID.randomUUID().toString())
-                .setClusterKey(ByteString.copyFrom(key))
-                .setSettings(common().getSettings());
-        for (SnapshotMember member : common().getMembersList()) {
-            MemberAddresses home = homes.apply(member.getNode());
-            plan.addMembers(SnapshotMember.newBuilder()
-                    .setNode(member.getNode())
-                    .setClientAddress(home.client())
-                    .setPeerAddress(home.peer())
-                    .setAdminAddress(home.admin())
-                    .setHasPart(parts.containsKey(member.getNode()))
-                    .setDisk(UUID.randomUUID().toString()));
-        }
-        return plan.build();
+    public RestorePlan plan(Function<String, MemberAddresses> homes, long fenceAbove) {
+List<SnapshotList> lists = parts.values().stream().map(Part::list).toList();
+return RestorePlans.draw(lists, homes.andThen(SnapshotParts::onNewDisk), Instant.now(), fenceAbove).build();
+}
+
+private static SnapshotMember.Builder onNewDisk(MemberAddresses home) {
+return SnapshotMember.newBuilder().setClientAddress(home.client()).setPeerAddress(home.peer()).setAdminAddress(home.admin()).setDisk(UUID.randomUUID().toString());
     }
 }

@@ -1,5 +1,8 @@
 package dev.quorate.cli.snapshot;
 
+import dev.quorate.cli.cluster.FenceOption;
+import dev.quorate.cli.cluster.RestoreOptions;
+import picocli.CommandLine.Mixin;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -62,8 +65,10 @@ final class SnapshotPlanCommand extends KvctlCommand {
                     "The former cluster no longer runs: allow its addresses, and use them for the members without --node.")
     private boolean sameAddresses;
 
-    @Option(names = "--unsafe", description = SnapshotParts.UNSAFE_HELP)
+    @Option(names = "--unsafe", description = RestoreOptions.UNSAFE_HELP)
     private boolean unsafe;
+
+@Mixin private FenceOption fence;
 
     @Option(names = "--out", paramLabel = "FILE", required = true, description = NewFile.SECRET_HELP)
     private Path out;
@@ -75,7 +80,7 @@ final class SnapshotPlanCommand extends KvctlCommand {
                 places.stream().map(terminal().workingDirectory()::resolve).toList(), wanted);
         SortedMap<String, MemberAddresses> homes = homes(parts.common().getMembersList());
         parts.requireEnough(unsafe, this::say);
-        RestorePlan plan = parts.plan(node -> Objects.requireNonNull(homes.get(node)));
+        RestorePlan plan = parts.plan(node -> Objects.requireNonNull(homes.get(node)), fence.above());
         file.writeSecret(ByteBuffer.wrap(CheckedJson.bytesOf(plan)));
         if (options().json()) {
             printJson(json(plan, file, parts));
@@ -86,7 +91,7 @@ final class SnapshotPlanCommand extends KvctlCommand {
             print(table);
         }
         say("wrote " + file + ", which restores " + parts.title() + " as cluster " + plan.getClusterId());
-        say(SnapshotParts.SWITCHED_OFF);
+        say(RestoreOptions.SWITCHED_OFF); say(FenceOption.note(fence.above()));
         say("next: copy the plan to each machine, and run its command there as the user of the node. PART is the folder"
                 + " of its part, and kvnode.yaml has 'join'" + (parts.common().getRequiresTls() ? " and 'tls'" : "")
                 + ". Then start all nodes, and delete the plan");

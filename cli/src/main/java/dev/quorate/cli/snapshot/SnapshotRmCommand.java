@@ -1,5 +1,9 @@
 package dev.quorate.cli.snapshot;
 
+import dev.quorate.proto.admin.v1.SnapshotInStore;
+import dev.quorate.proto.admin.v1.StartStoreJobRequest;
+import java.time.Duration;
+import picocli.CommandLine.Option;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -20,24 +24,29 @@ import picocli.CommandLine.Parameters;
 /** Deletes the parts with a name on all nodes that answer. */
 @Command(
         name = "rm",
-        description = "Delete the parts of a snapshot on all nodes. Copies elsewhere stay.",
+        description = "Delete the parts of a snapshot on all nodes, or a snapshot in their store.",
         footer = {
             "",
             "Exits with 9 if a node does not answer. That node keeps its part until you run the command again.",
             "",
-            "Example:",
-            "  kvctl snapshot rm friday"
+            "Examples:", "  kvctl snapshot rm friday", "  kvctl snapshot rm --stored friday"
         })
 final class SnapshotRmCommand extends KvctlCommand {
-    @Parameters(paramLabel = "NAME", description = "The snapshot.")
+    /** Long enough to take over from a command that was killed. */
+private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+@Parameters(paramLabel = "NAME", description = "The snapshot.")
     private String name;
 
-    @Mixin
+    @Option(names = "--stored", description = "Delete it in the store, and not on the nodes. Runs that other snapshots may share stay.")
+private boolean stored;
+
+@Mixin
     private Confirmation confirmation;
 
     @Override
     protected ExitCode run() throws InterruptedException {
-        SnapshotNames.check(name);
+        SnapshotNames.check(name); if (stored) { removeStored(); return ExitCode.OK; }
         SortedMap<String, String> problems = SnapshotNames.byNode();
         List<String> removed = List.of();
         try (SnapshotNodes nodes =
@@ -75,4 +84,13 @@ final class SnapshotRmCommand extends KvctlCommand {
         }
         return ExitCode.OK;
     }
+
+private void removeStored() throws InterruptedException {
+confirmation.ask(terminal(), "Snapshot " + name + " of this cluster is deleted in the store.");
+try (SignalAsInterrupt ignored = new SignalAsInterrupt(); StoreNodes nodes = StoreNodes.of(options(), this::say)) {
+nodes.reserve(PATIENCE);
+SnapshotInStore removed = nodes.onAny(StartStoreJobRequest.newBuilder().setRemove(name), "snapshot " + name + " was not removed").getSnapshot();
+if (options().json()) { printJson(StoredSnapshots.json(removed)); } else { printLine("removed snapshot " + removed.getName() + " from " + removed.getLocation()); }
+}
+}
 }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.snapshot;
 
+import java.util.Objects;
 import dev.quorate.cli.cluster.MoveProgress;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -41,7 +42,7 @@ final class SnapshotTaking {
      * @param patience for moving slots, over all attempts
      * @param pause before an attempt or a call is repeated
      */
-    record Order(String name, boolean unsafe, Duration patience, Duration pause) {}
+    record Order(String name, boolean unsafe, boolean forUpload, Duration patience, Duration pause) {}
 
     private final Order order;
     private final AdminConnection admin;
@@ -68,6 +69,7 @@ final class SnapshotTaking {
         try {
             SnapshotNodes.Answers<ListSnapshotsResponse> listed = nodes.list(nodes.all());
             if (SnapshotNodes.named(order.name(), listed).values().stream().anyMatch(StoredSnapshot::getFinished)) {
+if (order.forUpload()) { throw SnapshotAttempt.exists(order.name(), "the nodes have a snapshot " + order.name()); }
                 return complete(listed);
             }
             for (int number = 1; number <= MOST_ATTEMPTS; number++) {
@@ -135,7 +137,7 @@ final class SnapshotTaking {
             }
         }
         try {
-            attempt.take(owners);
+            attempt.take(owners, order.forUpload());
             leaveOutLaggards(attempt);
             if (attempt.reports().isEmpty()) {
                 throw new CommandFailure(
@@ -212,7 +214,13 @@ final class SnapshotTaking {
                 failed.put(node, "it has not accepted the parts: " + answer.getVerdict());
             }
         });
-        if (!failed.isEmpty()) {
+        // The store's marker decides whether the other parts suffice.
+if (order.forUpload() && !parts.isEmpty()) {
+FinishSnapshotResponse verdict = Objects.requireNonNull(answers.given().get(parts.firstKey()));
+failed.putAll(missing(verdict, absent));
+return new TakenSnapshot(parts, failed, verdict);
+}
+if (!failed.isEmpty()) {
             throw incomplete(parts.keySet(), failed);
         }
         FinishSnapshotResponse verdict = answers.given().values().iterator().next();

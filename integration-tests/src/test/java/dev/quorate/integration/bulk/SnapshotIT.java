@@ -48,18 +48,7 @@ import picocli.CommandLine;
 /** A snapshot of a secured cluster under load, restored at other addresses beside that cluster, with one part missing. */
 @ExtendWith(NodeLogs.class)
 final class SnapshotIT {
-    private static final int ROUNDS_BEFORE = 30;
-
-    /** Far above the size at which values go into files of their own. */
-    private static final int LARGE_CHARS = 60_000;
-
-    /** Whose keys are written with a put. */
-    private static final List<String> PLAIN = List.of("default", "prices", "names", "messages", "packed");
-
-    private final AtomicInteger rounds = new AtomicInteger();
-
-    /** Increments that a starved node has left without an answer. */
-    private final AtomicInteger doubtfulViews = new AtomicInteger();
+    private final WrittenRounds rounds = new WrittenRounds();
 
     @TempDir
     private Path folder;
@@ -69,23 +58,23 @@ final class SnapshotIT {
         ClusterPlan plan = ClusterPlan.of(3, Trial.SEED).inThisJvm();
         try (Cluster living = Cluster.start(
                         folder.resolve("living"),
-                        plan.withSettings("replication: {maxRecord: 64KiB, maxSiblings: 4}\n"));
+                        plan.withSettings(WrittenRounds.SETTINGS));
                 QuorateClient original = living.client();
                 Cluster restored = Cluster.prepare(folder.resolve("restored"), plan)) {
-            createBuckets(living);
+            WrittenRounds.createBuckets(living, folder.resolve("zdict"));
             living.administer("watch", "-b", "prices", "--until-complete", "--cursor-file", file("cursor"));
             refusesAUserWithoutAdminRights(living);
-            int promised = snapshotUnderLoad(living, original);
+            int promised = rounds.during(original, () -> assertThat(living.operator().succeeds(living.seeds(), "snapshot", "create", "friday").out()).contains(part(living, 1).toString(), part(living, 2).toString()));
             original.bucket("default", Codec.utf8()).put("later", "living");
-            long lastFence = fence(original);
+            long lastFence = WrittenRounds.fence(original);
 
             restore(living, restored);
             startWithSeedsOf(living, restored);
             try (QuorateClient copy = living.authorize(
                             Starvation.patientClient().seeds(restored.seeds()))
                     .build()) {
-                hasAllRounds(copy, promised);
-                assertThat(fence(copy)).isGreaterThan(lastFence);
+                rounds.hasAllRounds(copy, promised);
+                assertThat(WrittenRounds.fence(copy)).isGreaterThan(lastFence);
                 restartsTheFeed(restored, copy);
                 keepApart(living, original, restored, copy);
 
@@ -93,7 +82,7 @@ final class SnapshotIT {
                 assertThat(part(living, 1)).doesNotExist();
                 // From here on, every read needs what n3 has recovered.
                 restored.node(1).stop();
-                hasAllRounds(copy, promised);
+                rounds.hasAllRounds(copy, promised);
             }
         }
     }
@@ -104,33 +93,6 @@ final class SnapshotIT {
 
     private static Path part(Cluster cluster, int node) {
         return cluster.node(node).folder().resolve("data/snapshots/friday");
-    }
-
-    private static String value(int round) {
-        return "{\"cart\":" + round + ",\"items\":[\"book-" + 31 * round + "\",\"pen\"],\"currency\":\"EUR\"}";
-    }
-
-    private static String large(int round) {
-        byte[] bytes = new byte[LARGE_CHARS / 2];
-        new Random(round).nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
-    }
-
-    private static String key(int round) {
-        return "chat/" + (1_000_000 + round);
-    }
-
-    private void createBuckets(Cluster cluster) throws IOException {
-        List<byte[]> samples = IntStream.range(0, 1000)
-                .mapToObj(round -> value(round).getBytes(StandardCharsets.UTF_8))
-                .toList();
-        Files.write(folder.resolve("zdict"), ZstdDictionary.train(samples, 2048).unsafeArray());
-        cluster.createBucket("prices", "--type", "latest", "--changes", "1d");
-        cluster.createBucket("names", "--type", "linearizable");
-        cluster.createBucket("messages", "--type", "latest", "--separator", "/");
-        cluster.createBucket("packed", "--dictionary", file("zdict"));
-        cluster.createBucket("views", "--type", "counter");
-        cluster.createBucket("carts", "--type", "set");
     }
 
     private void refusesAUserWithoutAdminRights(Cluster cluster) {
@@ -159,86 +121,6 @@ final class SnapshotIT {
                 .build();
         ClusterConnection.readOnce(
                 admin, Patience.LIMIT, node -> node.snapshots().beginSnapshot(begin));
-    }
-
-    /** Returns the rounds that were acknowledged before the command began. */
-    private int snapshotUnderLoad(Cluster cluster, QuorateClient client) throws Exception {
-        AtomicBoolean running = new AtomicBoolean(true);
-        CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
-            while (running.get()) {
-                write(client, rounds.get());
-                rounds.incrementAndGet();
-            }
-        });
-        try {
-            await().until(() -> load.isDone() || rounds.get() >= ROUNDS_BEFORE);
-            int promised = rounds.get();
-            Ended created = cluster.operator().succeeds(cluster.seeds(), "snapshot", "create", "friday");
-            assertThat(created.out())
-                    .contains(part(cluster, 1).toString(), part(cluster, 2).toString());
-            return promised;
-        } finally {
-            running.set(false);
-            load.get();
-        }
-    }
-
-    private void write(QuorateClient client, int round) {
-        for (String name : PLAIN) {
-            Bucket<String> bucket = client.bucket(name, Codec.utf8());
-            Starvation.outlast(() -> bucket.put(key(round), value(round)));
-            if (round % 3 == 0) {
-                Starvation.outlast(() -> bucket.delete(key(round)));
-            }
-        }
-        if (round % 10 == 0) {
-            Starvation.outlast(() -> client.bucket("prices", Codec.utf8()).put("large" + round, large(round)));
-        }
-        if (Starvation.answerOf(client.bucket("views").incrementAsync("home", 1))
-                .isEmpty()) {
-            doubtfulViews.incrementAndGet();
-        }
-        Starvation.outlast(() -> {
-            client.bucket("carts").add(key(round), "book", "pen");
-            return true;
-        });
-        Starvation.outlast(() -> {
-            client.bucket("carts").remove(key(round), "pen");
-            return true;
-        });
-    }
-
-    private void hasAllRounds(QuorateClient client, int promised) {
-        for (int round = 0; round < promised; round++) {
-            for (String name : PLAIN) {
-                assertThat(read(client, name, key(round)))
-                        .as("%s in %s", key(round), name)
-                        .isEqualTo(round % 3 == 0 ? "" : value(round));
-            }
-            if (round % 10 == 0) {
-                assertThat(read(client, "prices", "large" + round)).isEqualTo(large(round));
-            }
-            assertThat(client.bucket("carts").members(key(round))).containsExactly("book");
-        }
-        assertThat(Integer.parseInt(read(client, "views", "home")))
-                .isBetween(promised - doubtfulViews.get(), rounds.get());
-        assertThat(client.bucket("messages").query("chat/").stream().map(ScanEntry::key))
-                .startsWith(IntStream.range(0, promised)
-                        .filter(round -> round % 3 != 0)
-                        .mapToObj(SnapshotIT::key)
-                        .toArray(String[]::new));
-    }
-
-    /** Empty for an absent key. */
-    private static String read(QuorateClient client, String bucket, String key) {
-        return Starvation.outlast(
-                () -> client.bucket(bucket, Codec.utf8()).get(key).orElse(""));
-    }
-
-    private static long fence(QuorateClient client) {
-        try (Lease lease = client.bucket("names").lease("job", Duration.ofMinutes(10))) {
-            return lease.fence();
-        }
     }
 
     private void restore(Cluster living, Cluster restored) throws IOException {
@@ -307,8 +189,8 @@ final class SnapshotIT {
         copy.bucket("default", Codec.utf8()).put("rehearsal", "restored");
         restored.createBucket("only-restored");
         living.createBucket("only-living");
-        assertThat(read(copy, "default", "later")).isEmpty();
-        assertThat(read(original, "default", "rehearsal")).isEmpty();
+        assertThat(WrittenRounds.read(copy, "default", "later")).isEmpty();
+        assertThat(WrittenRounds.read(original, "default", "rehearsal")).isEmpty();
         assertThat(living.kvctl("bucket", "ls").out()).contains("only-living").doesNotContain("only-restored");
         assertThat(restored.kvctl("bucket", "ls").out())
                 .contains("only-restored")

@@ -181,7 +181,7 @@ public final class ClusterNode {
     }
 
     /** Ends it in the quickest way, and does not wait. */
-    void abandon() {
+    public void abandon() {
         disconnect();
         endPauses();
         if (alive()) {

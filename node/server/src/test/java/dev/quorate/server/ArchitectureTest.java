@@ -119,7 +119,12 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    @Test
+    /** So a node without a store in S3 loads none of it. */
+@Test void onlyOneClassUsesTheAwsSdk() {
+noClasses().that().haveNameNotMatching(".*\\.S3Store(\\$.*)?").should().dependOnClassesThat().resideInAPackage("software.amazon..").check(CLASSES);
+}
+
+@Test
     void yamlStaysInConfig() {
         noClasses()
                 .that()
@@ -158,6 +163,7 @@ class ArchitectureTest {
                                 "Checkpoints SortedBin DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "DamagedRuns Merger RunCounts RunFile RunReader RunStore ValueGarbage",
                                 "ReadPool PartCopy Snapshots ByteProgress",
+"NodeStore StoreSession StoreJobs StoredAge PartUpload PartVerification NodeRestore",
                                 "Conversion ConversionReport MainEnvironment OldTree TableSizes",
                                 "Compactions LackOfRoom SpaceKeeper SpareFile",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /** A message as a JSON file whose last member is the SHA-256 of all lines before it. A byte order mark and CRLF, which a transfer may add, do not count. */
 public final class CheckedJson {
     /** Enough for the parts of 10 TiB. */
-    private static final int MOST_BYTES = 96 << 20;
+    public static final int MOST_BYTES = 96 << 20;
 
     private static final Pattern DIGEST = Pattern.compile("  \"sha256\": \"([0-9a-f]{64})\"\n}[ \t\n]*");
 
@@ -36,7 +36,12 @@ public final class CheckedJson {
         if (Files.size(file) > MOST_BYTES) {
             throw new IOException(file + " has " + Files.size(file) + " bytes, more than the limit of " + MOST_BYTES);
         }
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replace("\r\n", "\n");
+        return parse(file.toString(), Files.readAllBytes(file), message);
+}
+
+/** @param file where the bytes are from, for the messages of errors */
+public static <B extends Message.Builder> B parse(String file, byte[] bytes, B message) throws IOException {
+String text = new String(bytes, StandardCharsets.UTF_8).replace("\r\n", "\n");
         String json = text.startsWith("\uFEFF") ? text.substring(1) : text;
         int end = json.lastIndexOf("  \"sha256\"");
         Matcher digest = DIGEST.matcher(json.substring(Math.max(0, end)));

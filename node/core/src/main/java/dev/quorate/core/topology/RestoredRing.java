@@ -1,5 +1,7 @@
 package dev.quorate.core.topology;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.BucketCatalog;
@@ -30,8 +32,25 @@ public final class RestoredRing {
      * Where a member is restored.
      *
      * @param uuid of its new data directory
+     * @param placement null if it keeps its labels
      */
-    public record NewHome(String uuid, NodeAddresses addresses) {}
+public record NewHome(String uuid, NodeAddresses addresses, @Nullable Member placement) {
+public NewHome(String uuid, NodeAddresses addresses) { this(uuid, addresses, null); }
+}
+
+/**
+ * What raises the fencing numbers beyond the fixed gap (rules.md B7).
+ *
+ * @param ageSeconds of the snapshot
+ * @param above a number that they all must exceed
+ */
+public record Fencing(long ageSeconds, long above) {
+public static final Fencing GAP_ALONE = new Fencing(0, 0);
+
+public Fencing {
+Check.argument(ageSeconds >= 0 && above >= 0, "the age %d and the fencing number %d must not be negative", ageSeconds, above);
+}
+}
 
     private RestoredRing() {}
 
@@ -40,13 +59,16 @@ public final class RestoredRing {
         return RingKeeper.storedIn(meta);
     }
 
-    /**
+    /** The ring of a plan in the first format. */
+public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes) { return of(taken, homes, Fencing.GAP_ALONE); }
+
+/**
      * @param taken the ring of the snapshot
      * @param homes of exactly the members of its table, also those without a part
      * @throws IllegalArgumentException with words for the operator
      */
-    public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes) {
-        List<NodeId> members = taken.table().members().stream().map(Member::id).toList();
+    public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes, Fencing fencing) {
+List<NodeId> members = taken.table().members().stream().map(Member::id).toList();
         Check.argument(
                 members.size() == homes.size() && homes.keySet().containsAll(members),
                 "the snapshot has the members %s, and the plan %s",
@@ -61,7 +83,7 @@ public final class RestoredRing {
         taken.staged().keySet().forEach(edit::unstage);
         BucketCatalog buckets = FeedRestarts.restarted(taken.buckets(), taken.version(), bucket -> true);
         // The restored cluster must reach no other, and must order or give up no machine (rules.md B8).
-        return edit.buckets(VersionRanges.restored(buckets, taken.allows(Feature.DROPPED_VERSIONS)))
+        return edit.buckets(VersionRanges.restored(buckets, taken.allows(Feature.DROPPED_VERSIONS), fencing))
                 .links(taken.linksEver().stream().map(ClusterLink::removed).toList())
                 .users(taken.users().withSource(UserSource.OWN))
                 .scaling(switchedOff(taken.scaling()))
@@ -76,7 +98,7 @@ public final class RestoredRing {
         String problem = addresses.problem();
         Check.argument(problem == null, "%s: the %s", entry.id(), problem);
         return new NodeEntry(
-                entry.placement(),
+                Objects.requireNonNullElse(home.placement(), entry.placement()),
                 home.uuid(),
                 addresses.client(),
                 addresses.peer(),

@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import java.time.Duration;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
@@ -22,7 +23,13 @@ final class VersionRanges {
      */
     static final long RESTORE_GAP = 1L << 57;
 
-    private VersionRanges() {}
+    /** One change of the ring for each second of a snapshot's age, which is more than a cluster makes. */
+static final long PER_SECOND_OF_AGE = 1L << 32;
+
+/** Adds a little less than another gap, so a wrong clock cannot use up the versions. */
+static final Duration LONGEST_AGE = Duration.ofDays(365);
+
+private VersionRanges() {}
 
     /**
      * The lowest first version of a new bucket, which may exceed {@link Bucket#MAX_FIRST_VERSION}. Counting a step for each dropped bucket covers
@@ -57,18 +64,19 @@ final class VersionRanges {
      *
      * @param remembersDropped whether the ring can also place the buckets that are created later, which the original may have had too
      */
-    static BucketCatalog restored(BucketCatalog catalog, boolean remembersDropped) {
+    static BucketCatalog restored(BucketCatalog catalog, boolean remembersDropped, RestoredRing.Fencing fencing) {
         List<Bucket> ascending = catalog.buckets().stream()
                 .filter(VersionRanges::hasVersions)
                 .sorted(Comparator.comparingLong(Bucket::firstVersion))
                 .toList();
         // The original may have dropped any of them and created it again, which puts it above all the others.
         long next = nextFirstVersion(catalog);
-        Check.argument(
-                next <= Bucket.MAX_FIRST_VERSION - RESTORE_GAP - (STEP * ascending.size()),
-                "no versions are left above those of the snapshot's linearizable buckets, which reach %d",
-                next);
-        long lowest = next + RESTORE_GAP;
+        long highest = Bucket.MAX_FIRST_VERSION - (STEP * ascending.size());
+// An earlier restore of a later snapshot has the ring's changes in between.
+long gap = RESTORE_GAP + PER_SECOND_OF_AGE * Math.min(fencing.ageSeconds(), LONGEST_AGE.toSeconds());
+Check.argument(next <= highest - gap, "no versions are left above those of the snapshot's linearizable buckets, which reach %d", next);
+Check.argument(fencing.above() < highest, "--fence-above must be below %d, not %d", highest, fencing.above());
+long lowest = Math.max(next + gap, fencing.above() + 1);
         BucketCatalog raised = catalog;
         for (int rank = 0; rank < ascending.size(); rank++) {
             Bucket bucket = ascending.get(rank);

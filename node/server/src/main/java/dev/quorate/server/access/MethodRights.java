@@ -58,7 +58,7 @@ public final class MethodRights {
         admin("ClusterService", Need.AUDITED, "StageChange", "CommitPlan", "ClearPlan", "SplitSlots");
         admin("ClusterService", Need.AUDITED, "PauseTransfers", "ResumeTransfers", "LimitTransfers", "CancelMoves");
         admin("ClusterService", Need.AUDITED, "RecoverCluster", "UpgradeCluster", "StageReplicas", "VacateNode");
-        admin("FoundingService", Need.FOUNDING, "InitCluster");
+        admin("FoundingService", Need.FOUNDING, "InitCluster", "ListStoredSnapshots", "RestoreCluster");
         admin("FoundingService", Need.AUDITED, "GetFamily");
         admin("HintService", Need.ADMIN, "ListHints");
         admin("HintService", Need.AUDITED, "ReplayHints", "PurgeHints");
@@ -75,12 +75,12 @@ public final class MethodRights {
         admin("SecurityService", Need.ADMIN, "GetSecurity");
         admin("SecurityService", Need.AUDITED, "SecureCluster");
         admin("SnapshotService", Need.ADMIN, "AwaitSnapshot", "ListSnapshots");
-        admin("SnapshotService", Need.AUDITED, "BeginSnapshot", "FinishSnapshot", "RemoveSnapshot");
+        admin("SnapshotService", Need.AUDITED, "BeginSnapshot", "FinishSnapshot", "RemoveSnapshot"); admin("SnapshotStoreService", Need.ADMIN, "RenewStore", "AwaitStoreJob"); admin("SnapshotStoreService", Need.AUDITED, "ReserveStore", "StartStoreJob");
         admin("UserService", Need.ADMIN, "ListUsers");
         admin("UserService", Need.AUDITED, "CreateUser", "PutUser", "UpdateUser", "DeleteUser");
         admin("UserService", Need.AUDITED, "AddToken", "RevokeToken");
 
-        put("quorate.peer.v1.MembershipService", Need.NODE, "Join", "Found");
+        put("quorate.peer.v1.MembershipService", Need.NODE, "Join", "Found", "Restore");
         put("quorate.peer.v1.ReplicaService", Need.NODE, "Exchange");
     }
 

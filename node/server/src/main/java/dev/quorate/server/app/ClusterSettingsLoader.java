@@ -98,7 +98,7 @@ final class ClusterSettingsLoader {
      *
      * @throws JoinClient.RefusedException if the node is not admitted
      */
-    ClusterSettings obtain(NettyEventLoop loop, TransportSecurity security, NodeAccess access)
+    ClusterSettings obtain(NettyEventLoop loop, TransportSecurity security, NodeAccess access, boolean hasData)
             throws IOException, IdentityException, InterruptedException {
         if (known.isEmpty()) {
             NodeSettings.Joining joining = settings.asJoining()
@@ -107,7 +107,7 @@ final class ClusterSettingsLoader {
                                     "this node, which has a bootstrap file, has set its data aside, and needs an"
                                             + " admission: set joinToken or tls.ca in its configuration, or start it with 'join'"));
             try {
-                known = Optional.of(new JoinClient(settings, joining, NodeProcess.version(), loop, security)
+                known = Optional.of(new JoinClient(settings, joining, NodeProcess.version(), loop, security, hasData)
                         .join(JOIN_PATIENCE, access::guard));
             } catch (JoinClient.RefusedException refused) {
                 // An earlier process was admitted, ended before it stored the answer, and was taken out of the ring.
@@ -118,7 +118,7 @@ final class ClusterSettingsLoader {
                         || !Files.deleteIfExists(directory.resolve(JoinedFile.UUID_NAME))) {
                     throw refused;
                 }
-                return obtain(loop, security, access);
+                return obtain(loop, security, access, hasData);
             }
         }
         return known.get();

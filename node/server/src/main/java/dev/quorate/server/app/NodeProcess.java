@@ -1,5 +1,7 @@
 package dev.quorate.server.app;
 
+import dev.quorate.server.grpc.join.JoinClient;
+import dev.quorate.server.grpc.snapshot.SnapshotStoreGrpcService;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
@@ -112,7 +114,8 @@ public final class NodeProcess implements AutoCloseable {
     private final WarmUp warmUp;
     private final RescueFiles rescueFiles;
     private final RescuedWrites rescued;
-    private final Server admin;
+    private final SnapshotStoreGrpcService snapshotStore;
+private final Server admin;
 
     // By loop.
     private final List<LoopAdapters> adapters;
@@ -161,11 +164,12 @@ public final class NodeProcess implements AutoCloseable {
                     thrown -> fatal.stopProcess(
                             "a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
             try {
-                PartRestore.requireNoneUnderWay(directory);
+                RestoredDirectory.complete(settings, loop);
+PartRestore.requireNoneUnderWay(directory);
                 FormerData.complete(directory);
                 FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
                 return new NodeProcess(this, loop);
-            } catch (FormerMember former) {
+            } catch (JoinClient.PartFetchedException fetched) { loop.stop(); return run(); } catch (FormerMember former) {
                 loop.stop();
                 return runWithout(former.node, former.fate, former.files);
             } catch (RefusedDisk refused) {
@@ -248,7 +252,7 @@ public final class NodeProcess implements AutoCloseable {
             if (metricsListener != null) {
                 undo.push(metricsListener::close);
             }
-            ClusterSettings cluster = loader.obtain(loop, security, access);
+            ClusterSettings cluster = loader.obtain(loop, security, access, storage.syncedLsn() > 0);
             this.self = cluster.node();
             start.named.accept(self);
             loop.rename("node-" + self);
@@ -320,7 +324,9 @@ public final class NodeProcess implements AutoCloseable {
                 network.onDismissal(() -> startsOverAs(true).ifPresent(dismissed::complete));
             });
 
-            List<BindableService> forAdmins = adminServices(cluster, addressBook, identity);
+            this.snapshotStore = new SnapshotStoreGrpcService(cluster, settings.snapshots(), storage.snapshots(), context);
+runOnLoop(snapshotStore::start);
+List<BindableService> forAdmins = adminServices(cluster, addressBook, identity);
             listen(clients, undo, index -> servers.get(index).listenForClients(health.service(index)));
             this.admin = listeners.admin(forAdmins);
             undo.push(admin::shutdownNow);
@@ -381,14 +387,14 @@ public final class NodeProcess implements AutoCloseable {
                                 self, core.whole(), core.whole().clock()),
                         changes.around(new UserGrpcService(
                                 core.whole().topology(), core.whole().clock(), security::knowsAdminCertificates)),
-                        new FoundingGrpcService(cluster, core.whole().ring(), true),
+                        new FoundingGrpcService(cluster, core.whole().ring(), settings.storage().directory(), true),
                         changes.around(
                                 new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links, users)),
                         changes.around(SecurityGrpcService.of(self, core, first.transport, first.links)),
                         new HintGrpcService(self, core, context.defects()),
                         new SnapshotGrpcService(
                                 cluster, version(), identity::startNo, core, storage.snapshots(), context),
-                        new NodeGrpcService(
+                        snapshotStore, new NodeGrpcService(
                                 version(),
                                 core,
                                 context.clock(),
@@ -594,7 +600,7 @@ public final class NodeProcess implements AutoCloseable {
         // So that the last outcomes leave before the connections do.
         awaitZero(index -> servers.get(index).kv().openStreams(), GOODBYE_LIMIT);
         clients.forEach(Server::shutdown);
-        admin.shutdown();
+        admin.shutdown(); runOnLoop(snapshotStore::stop);
         rescued.close();
         awaitZero(index -> index == 0 ? core.whole().membership().goodbyesUnderWay() : 0, GOODBYE_LIMIT);
         // The last writes may not have left for their spare owners yet.

@@ -100,7 +100,7 @@ final class RestoreCommand extends CommandBase {
         if (part != null) {
             verify(part);
         }
-        fill(directory, cluster, part);
+        RestoredDirectory.fill(directory, cluster, part, salvage, new ByteProgress("restored", part == null ? 0 : part.files().bytes(), stderr()));
         stdout().println("restored " + node + " of cluster " + cluster.clusterId() + " in " + directory
                 + (part == null ? ", without data" : ", from snapshot " + plan.snapshotName()));
         stderr().println("next: " + startCommand(cluster, directory));
@@ -189,7 +189,7 @@ final class RestoreCommand extends CommandBase {
     }
 
     private void verify(ListedPart part) throws IOException {
-        Path folder = folderOf(part);
+        Path folder = part.folder();
         ByteProgress progress = new ByteProgress("verified", part.files().bytes(), stderr());
         String ofTables = PartCheck.ofTables(folder, part.files().tables(), progress);
         if (ofTables != null) {
@@ -207,34 +207,6 @@ final class RestoreCommand extends CommandBase {
                     + (more > 0 ? ";\n  and so are " + more + " more files" : "")
                     + ". Nothing was written. Next: copy the part again. If no sound copy is left, add --salvage, and the"
                     + " node fetches what it cannot read from the other replicas");
-        }
-    }
-
-    private static Path folderOf(ListedPart part) {
-        return Objects.requireNonNull(part.list().toAbsolutePath().getParent());
-    }
-
-    private void fill(Path directory, ClusterSettings cluster, @Nullable ListedPart part) throws IOException {
-        // A run that was salvaged must not pass for the sound one of a later attempt.
-        String files = part == null || salvage ? "" : part.snapshotId() + " " + part.node();
-        try (PartRestore restore = PartRestore.begin(directory, files)) {
-            if (part != null) {
-                restore.bring(
-                        folderOf(part),
-                        part.files(),
-                        salvage,
-                        new ByteProgress("restored", part.files().bytes(), stderr()));
-            }
-            restore.store(RestoredRing.changes(cluster.ring()), cluster.ring().level());
-            String disk = entry(cluster).uuid();
-            JoinedFile.writeUuid(directory, disk);
-            JoinedFile.SETTINGS.write(directory, cluster.encode());
-            IdentityFile.create(
-                    directory, cluster.clusterId(), cluster.node(), disk, part == null ? 0 : part.startNumber());
-            if (salvage && part != null) {
-                new SalvageFile(directory).create();
-            }
-            restore.complete();
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.server.config;
 
+import dev.quorate.server.store.StoreSettings;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
@@ -180,7 +181,9 @@ public final class ConfigFile {
         logging.end();
         int loops = root.integerOrAuto("loops", LoopCount.MOST);
         Duration warmUp = root.duration("warmUp", Duration.ofSeconds(30), Duration.ZERO, Duration.ofMinutes(5));
-        root.end();
+        YamlSection store = root.section("snapshots");
+Optional<StoreSettings> snapshots = StoreSection.read(store, directory, key -> secret(store, key, "", StoreSection::credential));
+root.end();
         return new NodeSettings(
                 origin,
                 listen,
@@ -200,8 +203,7 @@ public final class ConfigFile {
                 level,
                 slow,
                 auditFile,
-                tls,
-                insecure);
+                tls, snapshots, insecure);
     }
 
     private NodeSettings.Founding founding(YamlSection root) {

@@ -1,5 +1,6 @@
 package dev.quorate.server.config;
 
+import dev.quorate.server.store.StoreSettings;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.replica.ReplicationConfig;
@@ -153,6 +154,9 @@ public final class ConfigText {
             # Encrypts all connections, and allows addresses that other machines can reach: see docs/operate/security.md.
             # tls: {ca: ca.pem}
 
+                # Where 'kvctl snapshot create --upload' sends this node's data, in S3 or a shared folder: see docs/operate/snapshots.md.
+                # snapshots: {store: s3://backups/quorate}
+
             # The live page, Prometheus metrics and probes, without encryption or users: see docs/operate/monitoring.md.
             # metrics:
             #   listen: 127.0.0.1:7403
@@ -203,7 +207,7 @@ public final class ConfigText {
         line("logging: {level: " + YamlSection.writtenAs(settings.logLevel()) + ", slow: "
                 + Quantities.write(settings.logSlow())
                 + settings.auditFile().map(file -> ", audit: " + quoted(file)).orElse("") + "}");
-        settings.tls().ifPresent(this::tls);
+        settings.tls().ifPresent(this::tls); settings.snapshots().ifPresent(this::snapshots);
         line("insecure: " + settings.insecure());
         return yaml.toString();
     }
@@ -289,7 +293,21 @@ public final class ConfigText {
         });
     }
 
-    private void storage(StorageConfig storage) {
+    private void snapshots(StoreSettings store) {
+line("snapshots:");
+line("  store: " + quoted(store.location()));
+store.endpoint().ifPresent(endpoint -> line("  endpoint: " + quoted(endpoint)));
+store.region().ifPresent(region -> line("  region: " + quoted(region)));
+if (store.accessKey().isPresent()) {
+line("  accessKeyId: \"" + SECRET + "\"");
+line("  secretAccessKey: \"" + SECRET + "\"");
+}
+line("  bytesPerSecond: " + Quantities.writeSize(store.bytesPerSecond()));
+line("  restoreBytesPerSecond: " + Quantities.writeSize(store.restoreBytesPerSecond()));
+line("  timeout: " + Quantities.write(store.timeout()));
+}
+
+private void storage(StorageConfig storage) {
         line("storage:");
         line("  dir: " + quoted(storage.directory()));
         line("  memoryTable: " + Quantities.writeSize(storage.memoryTableBytes()));

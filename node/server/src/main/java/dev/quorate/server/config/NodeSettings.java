@@ -1,5 +1,6 @@
 package dev.quorate.server.config;
 
+import dev.quorate.server.store.StoreSettings;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
@@ -47,7 +48,7 @@ public record NodeSettings(
         LogLevel logLevel,
         Duration logSlow,
         Optional<Path> auditFile,
-        Optional<TlsSettings> tls,
+        Optional<TlsSettings> tls, Optional<StoreSettings> snapshots,
         boolean insecure) {
     /** How the node came to be a member of its cluster. */
     public sealed interface Origin {
@@ -264,7 +265,6 @@ public record NodeSettings(
                 logLevel,
                 logSlow,
                 auditFile,
-                tls,
-                insecure);
+                tls, snapshots, insecure);
     }
 }

@@ -31,7 +31,7 @@ final class QuickRounds {
                 usual.logLevel(),
                 usual.logSlow(),
                 usual.auditFile(),
-                usual.tls(),
+                usual.tls(), usual.snapshots(),
                 usual.insecure());
     }
 

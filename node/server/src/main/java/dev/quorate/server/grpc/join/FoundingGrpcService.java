@@ -1,5 +1,12 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.proto.admin.v1.ListStoredSnapshotsRequest;
+import dev.quorate.proto.admin.v1.ListStoredSnapshotsResponse;
+import dev.quorate.proto.admin.v1.RestoreClusterRequest;
+import dev.quorate.proto.admin.v1.RestoreClusterResponse;
+import dev.quorate.proto.backup.v1.RestorePlan;
+import java.nio.file.Path;
+import java.util.Optional;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
@@ -16,17 +23,25 @@ import io.grpc.stub.StreamObserver;
 public final class FoundingGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase {
     private final ClusterSettings cluster;
     private final CurrentRing ring;
-    private final boolean forOperators;
+    private final boolean forOperators; private final Optional<RestorePlan> restoredBy;
 
     /** @param forOperators false on the port for clients, which a cluster without users opens to callers who must not have its secrets */
-    public FoundingGrpcService(ClusterSettings cluster, CurrentRing ring, boolean forOperators) {
+    public FoundingGrpcService(ClusterSettings cluster, CurrentRing ring, Path directory, boolean forOperators) { this.restoredBy = RestoreAnswers.completedIn(directory).filter(plan -> plan.getClusterId().equals(cluster.clusterId()));
         this.forOperators = forOperators;
         this.cluster = cluster;
         this.ring = ring;
     }
 
     @Override
-    public void initCluster(InitClusterRequest request, StreamObserver<InitClusterResponse> observer) {
+    public void initCluster(InitClusterRequest request, StreamObserver<InitClusterResponse> observer) { refuse(observer); }
+
+@Override public void listStoredSnapshots(ListStoredSnapshotsRequest request, StreamObserver<ListStoredSnapshotsResponse> observer) { refuse(observer); }
+
+@Override public void restoreCluster(RestoreClusterRequest request, StreamObserver<RestoreClusterResponse> observer) {
+restoredBy.filter(plan -> RestoreAnswers.fulfils(plan, request)).ifPresentOrElse(plan -> Answers.send(observer, RestoreAnswers.response(plan).setRestored(true).build()), () -> refuse(observer));
+}
+
+private void refuse(StreamObserver<?> observer) {
         Answers.fail(
                 observer,
                 StatusMapping.alreadyFounded(

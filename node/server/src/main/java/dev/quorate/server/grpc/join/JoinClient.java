@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.proto.backup.v1.RestorePlan;
+import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.core.ring.Member;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.server.config.NodeSettings;
@@ -52,14 +54,17 @@ public final class JoinClient {
         }
     }
 
-    private final NodeSettings settings;
+    /** The node has fetched its part of a snapshot. It has to close its empty storage, and start again on that part. */
+public static final class PartFetchedException extends IOException { private static final long serialVersionUID = 1L; }
+
+private final NodeSettings settings;
     private final NettyEventLoop loop;
     private final TransportSecurity security;
     private final Path directory;
     private final JoinRequest self;
     private final List<String> seeds;
     private final SeedCalls calls;
-    private final NewMembership membership;
+    private final NewMembership membership; private final NodeRestore restore;
     private final CallingMembers callers = new CallingMembers();
     private final Map<String, String> said = new LinkedHashMap<>();
 
@@ -69,14 +74,17 @@ public final class JoinClient {
     /** Whether a member has answered in the last round that the former disk of this node is still needed. */
     private boolean awaitsOwners;
 
-    /** Call with the data directory locked. */
+    /**
+ * Call with the data directory locked.
+ *
+ * @param hasData whether anything was ever written to the storage
+ */
     public JoinClient(
             NodeSettings settings,
             NodeSettings.Joining joining,
             String release,
             NettyEventLoop loop,
-            TransportSecurity security)
-            throws IOException {
+            TransportSecurity security, boolean hasData) throws IOException, IdentityException {
         this.settings = settings;
         this.loop = loop;
         this.security = security;
@@ -85,7 +93,7 @@ public final class JoinClient {
                 joining, JoinedFile.uuidToAskUnder(directory), release, FormerNodeFile.read(directory));
         this.seeds = joining.seeds().stream().map(Object::toString).distinct().toList();
         this.calls = new SeedCalls(self, loop, security, HostLookup::findNow);
-        this.membership = new NewMembership(directory);
+        this.membership = new NewMembership(directory); this.restore = new NodeRestore(settings, self.getUuid(), hasData, calls);
     }
 
     /**
@@ -126,8 +134,8 @@ public final class JoinClient {
 
     private ClusterSettings await(Duration patience, BiConsumer<Port, ServerBuilder<?>> guard)
             throws IOException, IdentityException, InterruptedException {
-        var votes = new SeedGrpcService(self, directory, membership, callers);
-        var init = new InitGrpcService(settings, seeds, calls, loop, security);
+        var votes = new SeedGrpcService(self, directory, membership, callers, restore, loop);
+        var init = new InitGrpcService(settings, seeds, calls, loop, security, restore);
         WaitingListeners listeners =
                 new WaitingListeners(settings.listen(), loop, security, guard, List.of(votes, callers), init);
         try {
@@ -139,7 +147,8 @@ public final class JoinClient {
                 if (cluster.isPresent()) {
                     return cluster.get();
                 }
-                long now = System.nanoTime();
+                if (restore.plan().isPresent()) { restore.follow(); FormerNodeFile.delete(directory); throw new PartFetchedException(); }
+long now = System.nanoTime();
                 if (awaitsFounding || awaitsOwners) {
                     giveUpAtNanos = now + patience.toNanos();
                 } else if (now - giveUpAtNanos > 0) {
@@ -161,7 +170,7 @@ public final class JoinClient {
                 }
             }
         } finally {
-            listeners.close();
+            listeners.close(); restore.close();
         }
     }
 
@@ -173,8 +182,13 @@ public final class JoinClient {
         for (String seed : Stream.concat(seeds.stream(), callers.addresses().stream())
                 .distinct()
                 .toList()) {
-            try {
-                return Optional.of(membership.begin(calls.join(seed)));
+            // A member would admit a planned node, which would then start without its part (rules.md B14).
+if (restore.plan().isPresent()) { break; }
+try {
+JoinResponse answer = calls.join(seed);
+Optional<RestorePlan> plan = RestoreCharter.planIn(answer);
+if (plan.isEmpty()) { return Optional.of(membership.begin(ClusterSettings.of(answer))); }
+restore.adopt(plan.get());
             } catch (StatusRuntimeException failure) {
                 said.put(seed, StatusMapping.onlyWaits(failure) ? "waits" : SeedCalls.words(failure));
                 switch (failure.getStatus().getCode()) {

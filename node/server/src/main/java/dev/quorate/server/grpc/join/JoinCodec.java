@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.proto.peer.v1.JoinResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.founding.FoundingBallot;
 import dev.quorate.core.founding.SeedReply;
@@ -127,7 +129,12 @@ final class JoinCodec {
                 .build();
     }
 
-    static FoundResponse serving(String clusterId) {
+    static JoinResponse charter(Bytes encoded) {
+try { return JoinResponse.parseFrom(encoded.unsafeArray());
+} catch (InvalidProtocolBufferException malformed) { throw new IllegalArgumentException(malformed.getMessage(), malformed); }
+}
+
+static FoundResponse serving(String clusterId) {
         return FoundResponse.newBuilder().setClusterId(clusterId).build();
     }
 

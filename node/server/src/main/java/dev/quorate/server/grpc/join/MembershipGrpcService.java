@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.proto.peer.v1.RestoreRequest;
+import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
@@ -85,4 +87,10 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
             Answers.send(observer, JoinCodec.serving(cluster.clusterId()));
         }
     }
+
+/** It tells only the cluster's id, so it needs no token, which a restored member may not have for others. */
+@Override public void restore(RestoreRequest request, StreamObserver<RestoreResponse> observer) {
+Answers.send(observer, RestoreResponse.newBuilder().setClusterId(cluster.clusterId()).setMember(true).setFetched(true)
+.setProblem(request.getDraft().isEmpty() ? "" : "it is a member of cluster " + cluster.clusterId()).build());
+}
 }

@@ -224,7 +224,7 @@ final class NewCharter implements Founder.Charters {
 
     @Override
     public String clusterId(Bytes charter) {
-        return ClusterSettings.decode(charter.unsafeArray()).clusterId();
+        return JoinCodec.charter(charter).getClusterId();
     }
 
     /** Whether this request, or the same one before, has drawn the charter. */

@@ -1,5 +1,8 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.proto.peer.v1.JoinResponse;
+import dev.quorate.proto.peer.v1.RestoreRequest;
+import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.core.founding.FoundingBallot;
 import dev.quorate.core.founding.SeedReply;
 import dev.quorate.core.founding.SeedTransport;
@@ -36,6 +39,10 @@ import java.util.function.Function;
 final class SeedCalls implements SeedTransport {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
+/** The node asks its store, and repeats that if it fails. */
+private static final Duration CHECK_LIMIT = Duration.ofMinutes(6);
+
+
     /** A ring of 65536 slots and a thousand nodes has well below a mebibyte; the rest is for dictionaries. */
     static final int MESSAGE_BYTES = 16 << 20;
 
@@ -55,10 +62,17 @@ final class SeedCalls implements SeedTransport {
         this.security = security;
     }
 
-    /** @throws IllegalArgumentException if the answer cannot be read */
-    ClusterSettings join(String seed) {
-        return ClusterSettings.of(call(seed, stub -> stub.join(self), false).get(0));
-    }
+    /** Returns an admission, or the plan of a restore. */
+JoinResponse join(String seed) { return call(seed, stub -> stub.join(self), false).get(0); }
+
+/** Asks any node of a restore. A failure of the call is the problem of the answer. */
+RestoreResponse restore(String node, RestoreRequest question) {
+RestoreRequest request = question.toBuilder().setCaller(self).build();
+try { return call(node, stub -> stub.withDeadlineAfter(request.getDraft().isEmpty() ? ANSWER_LIMIT : CHECK_LIMIT).restore(request), false).get(0);
+} catch (StatusRuntimeException failure) {
+return RestoreResponse.newBuilder().setProblem(failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED ? "its release cannot restore from a store. Next: upgrade it" : words(failure)).build();
+}
+}
 
     @Override
     public void promise(String seed, FoundingBallot ballot, Consumer<SeedReply> reply) {

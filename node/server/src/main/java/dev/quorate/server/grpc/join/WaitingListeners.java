@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.server.access.MethodRights;
 import com.google.protobuf.Empty;
 import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -125,8 +126,7 @@ final class WaitingListeners {
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             MethodDescriptor<Q, A> method = call.getMethodDescriptor();
             boolean served = HealthGrpc.SERVICE_NAME.equals(method.getServiceName())
-                    || method.getFullMethodName()
-                            .equals(FoundingServiceGrpc.getInitClusterMethod().getFullMethodName());
+                    || MethodRights.of(method.getFullMethodName()) == MethodRights.Need.FOUNDING;
             return served ? next.startCall(call, headers) : refuse(call);
         }
     }

@@ -11,6 +11,9 @@
  *   <li>{@code NewMembership} stores the admission or the founding, whichever comes first. {@code NodeProcess} then
  *       goes on as at any other start.
  * </ol>
+ *
+ * <p>For {@code cluster init --from-snapshot}, a {@code RestoreFounder} gets the seeds to accept a {@code RestoreCharter} instead. Each node's
+ * {@code NodeRestore} then fetches its part, and the node starts again on it.
  */
 @NullMarked
 package dev.quorate.server.grpc.join;

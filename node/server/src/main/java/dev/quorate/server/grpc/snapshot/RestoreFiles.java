@@ -1,7 +1,12 @@
 package dev.quorate.server.grpc.snapshot;
 
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.proto.files.RestorePlans;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeAddresses;
+import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.proto.backup.v1.RestorePlan;
@@ -19,7 +24,7 @@ import java.util.TreeMap;
 
 /** Reads the two files of a restore: the plan that {@code kvctl snapshot plan} has written, and the list of a part. */
 public final class RestoreFiles {
-    private static final String PLAN_FORMAT = "quorate.restore.v1";
+    
     private static final int LEAST_KEY_BYTES = 32;
 
     /**
@@ -33,14 +38,16 @@ public final class RestoreFiles {
 
     /** A list. */
     public record ListedPart(
-            Path list, String snapshotName, String snapshotId, NodeId node, long startNumber, PartFiles files) {}
+            Path list, String snapshotName, String snapshotId, NodeId node, long startNumber, PartFiles files) {
+public Path folder() { return Objects.requireNonNull(list.toAbsolutePath().getParent()); }
+}
 
     private RestoreFiles() {}
 
     public static PlannedCluster plan(Path file) throws IOException {
         RestorePlan plan = CheckedJson.read(file, RestorePlan.newBuilder()).build();
-        if (!plan.getFormat().equals(PLAN_FORMAT)) {
-            throw new IOException(file + " has the format '" + plan.getFormat() + "', and a plan has " + PLAN_FORMAT
+if (!RestorePlans.isReadable(plan)) {
+            throw new IOException(file + " has the format '" + plan.getFormat() + "', and a plan has " + RestorePlans.FORMAT
                     + ". Next: name the file that 'kvctl snapshot plan' of this release has written");
         }
         try {
@@ -60,7 +67,7 @@ public final class RestoreFiles {
         }
     }
 
-    private static ClusterSettings restored(RestorePlan plan) {
+    static ClusterSettings restored(RestorePlan plan) {
         ClusterSettings taken = SnapshotCodec.settings(plan.getSettings());
         if (!isUuid(plan.getClusterId())
                 || plan.getClusterId().equals(taken.clusterId())
@@ -75,11 +82,11 @@ public final class RestoreFiles {
                     new RestoredRing.NewHome(
                             member.getDisk(),
                             new NodeAddresses(
-                                    member.getClientAddress(), member.getPeerAddress(), member.getAdminAddress())));
+                                    member.getClientAddress(), member.getPeerAddress(), member.getAdminAddress()), placement(member, taken.ring())));
         }
         return new ClusterSettings(
                 taken.node(),
-                RestoredRing.of(taken.ring(), homes),
+                RestoredRing.of(taken.ring(), homes, new RestoredRing.Fencing(plan.getAgeSeconds(), plan.getFenceAbove())),
                 plan.getClusterId(),
                 taken.clusterNumber(),
                 taken.clusterName(),
@@ -89,7 +96,14 @@ public final class RestoreFiles {
                 taken.replication());
     }
 
-    private static boolean isUuid(String text) {
+    /** The weight stays, since the member keeps its slots. */
+private static @Nullable Member placement(SnapshotMember member, RingState taken) {
+NodeEntry former = taken.node(NodeId.parse(member.getNode()));
+return former == null || member.getDatacenter().isEmpty() ? null
+ : new Member(former.id(), former.placement().weight(), member.getDatacenter(), member.getRack(), member.getHost());
+}
+
+private static boolean isUuid(String text) {
         return text.matches("[0-9a-f-]{36}");
     }
 

@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.snapshot;
 
+import dev.quorate.proto.admin.v1.StoreProblem;
+import dev.quorate.server.store.StoreException;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeEntry;
@@ -24,7 +26,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 
 /** Between the values of snapshots and their messages, on the wire and in the list of a part. */
-final class SnapshotCodec {
+public final class SnapshotCodec {
     static final String LIST_FORMAT = "quorate.snapshot.v1";
 
     private SnapshotCodec() {}
@@ -105,7 +107,10 @@ final class SnapshotCodec {
     }
 
     static SnapshotList readList(Path file) throws IOException {
-        SnapshotList list = CheckedJson.read(file, SnapshotList.newBuilder()).build();
+        return readable(file.toString(), CheckedJson.read(file, SnapshotList.newBuilder()).build());
+}
+
+static SnapshotList readable(String file, SnapshotList list) throws IOException {
         if (!list.getFormat().equals(LIST_FORMAT)) {
             throw new IOException(file + " has the format '" + list.getFormat() + "', and this release reads "
                     + LIST_FORMAT + ". Next: install the release that wrote it");
@@ -128,4 +133,13 @@ final class SnapshotCodec {
     static ClusterSettings settings(ByteString stored) {
         return ClusterSettings.decode(stored.toByteArray());
     }
+
+public static StoreProblem message(StoreException failure) {
+return StoreProblem.newBuilder().setKind(switch (failure.fault()) {
+case UNAVAILABLE -> StoreProblem.Kind.KIND_UNAVAILABLE;
+case MISSING -> StoreProblem.Kind.KIND_MISSING;
+case DAMAGED -> StoreProblem.Kind.KIND_DAMAGED;
+case REFUSED -> StoreProblem.Kind.KIND_REFUSED;
+}).setCause(failure.finding()).setNextStep(failure.nextStep()).build();
+}
 }

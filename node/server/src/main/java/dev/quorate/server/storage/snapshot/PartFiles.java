@@ -35,7 +35,7 @@ public record PartFiles(CopiedTables tables, List<LinkedRun> runs) {
         return tables.bytes + runs.stream().mapToLong(LinkedRun::bytes).sum();
     }
 
-    static int crc32c(Path file, LongConsumer summed) throws IOException {
+    public static int crc32c(Path file, LongConsumer summed) throws IOException {
         CRC32C crc = new CRC32C();
         ByteBuffer buffer = ByteBuffer.allocate(1 << 18);
         try (FileChannel channel = FileChannel.open(file)) {

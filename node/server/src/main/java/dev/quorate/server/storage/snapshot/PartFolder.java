@@ -1,5 +1,6 @@
 package dev.quorate.server.storage.snapshot;
 
+import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.lmdb.TablesCopy;
@@ -43,7 +44,14 @@ public record PartFolder(Path path) {
         return filesIn(path).stream().filter(PartName::isList).toList();
     }
 
-    boolean isFinished() throws IOException {
+    /** Such a part goes when its upload has ended in any way, or failed uploads would fill the disk. */
+public void markForUpload() throws IOException { DurableFile.write(uploadMark(), new byte[0]); }
+
+boolean isForUpload() { return Files.exists(uploadMark()); }
+
+private Path uploadMark() { return path.resolve(name() + ".upload"); }
+
+boolean isFinished() throws IOException {
         return !lists().isEmpty();
     }
 

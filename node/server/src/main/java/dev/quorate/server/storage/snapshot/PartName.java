@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * @param id differs for each attempt, so that no name stands for two contents (rules.md B9)
  */
 public record PartName(String snapshot, NodeId node, String id) {
-    private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
-    private static final String ID = "[0-9a-f]{16}";
+    public static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
+    public static final String ID = "[0-9a-f]{16}";
     private static final Pattern LIST = Pattern.compile(NAME + "\\.n[0-9]+\\." + ID + "\\.json");
 
     public PartName {
@@ -38,11 +38,11 @@ public record PartName(String snapshot, NodeId node, String id) {
         return LIST.matcher(String.valueOf(file.getFileName())).matches();
     }
 
-    String list() {
+    public String list() {
         return snapshot + "." + node + "." + id + ".json";
     }
 
-    String tables() {
+    public String tables() {
         return snapshot + "." + node + "." + id + ".mdb";
     }
 }

@@ -85,12 +85,12 @@ public final class Snapshots {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Removes the parts that the former process did not finish. */
+    /** Removes the parts that the former process did not finish or upload. */
     public void start() {
         if (Files.isDirectory(folder)) {
             inBackground(() -> {
                 for (PartFolder part : PartFolder.allIn(folder)) {
-                    if (!part.isFinished() && part.hasOnlyFilesOfAPart()) {
+                    if ((!part.isFinished() || part.isForUpload()) && part.hasOnlyFilesOfAPart()) {
                         LOG.info("deleting {}, which is an unfinished part of a snapshot", part.path());
                         part.delete();
                     }
@@ -100,7 +100,10 @@ public final class Snapshots {
         }
     }
 
-    public void publish(Metrics metrics) {
+    /** From any thread. It may be some seconds behind. */
+public boolean hasParts() { return count > 0; }
+
+public void publish(Metrics metrics) {
         metrics.gauge("storage_snapshots", "Snapshots of which this node has a part", () -> count);
         metrics.gauge("storage_snapshot_bytes", "Disk space that only snapshots keep", room::snapshotBytes);
     }
@@ -239,7 +242,12 @@ public final class Snapshots {
         return true;
     }
 
-    private void discardUnfinished() throws IOException, InterruptedException {
+    /** Removes the parts that were taken for an upload, finished or not. */
+public void removeThoseForUpload() throws IOException, InterruptedException {
+for (PartFolder part : PartFolder.allIn(folder)) { if (part.isForUpload()) { remove(part.name()); } }
+}
+
+private void discardUnfinished() throws IOException, InterruptedException {
         PartCopy copy = unfinished;
         if (copy != null) {
             copy.cancel();

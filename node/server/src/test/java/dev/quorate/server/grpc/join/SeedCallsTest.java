@@ -64,7 +64,7 @@ class SeedCallsTest {
         add(JoinCodec.serving(PeerFixture.CLUSTER));
 
         assertThat(promise()).isEqualTo(new SeedReply.Serving(PeerFixture.CLUSTER));
-        assertThat(calls.join(SEED)).isEqualTo(CLUSTER);
+        assertThat(calls.join(SEED)).isEqualTo(CLUSTER.message());
     }
 
     @Test
