@@ -1,8 +1,5 @@
 package dev.quorate.cli.cluster;
 
-import dev.quorate.proto.admin.v1.RestoreClusterRequest;
-import dev.quorate.proto.admin.v1.RestoreClusterResponse;
-import picocli.CommandLine.Mixin;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonArray;
@@ -17,6 +14,8 @@ import dev.quorate.cli.terminal.NewToken;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
 import dev.quorate.proto.admin.v1.InitClusterResponse;
+import dev.quorate.proto.admin.v1.RestoreClusterRequest;
+import dev.quorate.proto.admin.v1.RestoreClusterResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Founds a cluster of the nodes that wait for one, or writes founding files. */
@@ -42,11 +42,13 @@ import picocli.CommandLine.Option;
             "With --members, --out, --own-hosts or --insecure, or if no node waits, it writes bootstrap files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
             "",
             "With --from-snapshot, each node fetches its part from the store that snapshots.store names. As many nodes must wait as the snapshot has members. If the command is interrupted, the nodes go on, and the same command shows their progress.",
-"", "Examples:",
+            "",
+            "Examples:",
             "  kvctl cert ca --out ca.pem                once; copy it to each machine",
             "  kvnode run --ca ca.pem --seeds a,b,c      on each machine",
             "  kvctl cluster init --nodes 3              once, on one of them",
-            "  kvctl cluster init --like east.family --name west", "  kvctl cluster init --from-snapshot friday",
+            "  kvctl cluster init --like east.family --name west",
+            "  kvctl cluster init --from-snapshot friday",
             "  kvctl cluster init --out conf --members a:7400,b:7400,c:7400 --insecure"
         })
 public final class ClusterInitCommand extends KvctlCommand {
@@ -137,14 +139,18 @@ public final class ClusterInitCommand extends KvctlCommand {
             description = "With your own CA: write the token of the user 'admin' to this new file, with mode 0600.")
     private @Nullable Path tokenOut;
 
-@Mixin private RestoreOptions restore;
+    @Mixin
+    private RestoreOptions restore;
 
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
         check();
-Optional<RestoreClusterRequest> fromSnapshot = restore.request();
-if (fromSnapshot.isPresent()) { restore(fromSnapshot.get()); return ExitCode.OK; }
-Path model = like == null ? null : terminal().workingDirectory().resolve(like);
+        Optional<RestoreClusterRequest> fromSnapshot = restore.request();
+        if (fromSnapshot.isPresent()) {
+            restore(fromSnapshot.get());
+            return ExitCode.OK;
+        }
+        Path model = like == null ? null : terminal().workingDirectory().resolve(like);
         Optional<ByteString> family = model == null ? Optional.empty() : FamilyFile.read(model);
         boolean forNodes = family.isPresent() || given("--nodes", "--wait", "--token-out");
         boolean forFiles =
@@ -160,21 +166,36 @@ Path model = like == null ? null : terminal().workingDirectory().resolve(like);
     }
 
     private void restore(RestoreClusterRequest request) throws InterruptedException {
-for (String option : List.of("--number", "--out", "--members", "--name", "--replicas", "--slots", "--own-hosts", "--insecure", "--like", "--token-only", "--token-out")) {
-require(!given(option), "--from-snapshot takes the settings and users of the snapshot, so it excludes " + option);
-}
-RestoreClusterResponse cluster = new ClusterRestore(Endpoint.of(options()), options().timeout(), this::say).run(request.toBuilder().setNodes(nodes).build(), patience == null ? WAIT_FOR_NUMBER : patience);
-Table table = new Table("NODE", "ADDRESS", "RACK");
-cluster.getNodesList().forEach(node -> table.row(node.getId(), node.getPeerAddress(), node.getRack()));
-result(ClusterRestore.json(cluster), table.toString());
-terminal().out().flush();
-say("cluster " + cluster.getClusterId() + " is restored from snapshot " + cluster.getSnapshotName());
-say(RestoreOptions.SWITCHED_OFF);
-say(FenceOption.note(request.getFenceAbove()));
-say("next: check 'kvctl cluster status', and restart your applications");
-}
+        for (String option : List.of(
+                "--number",
+                "--out",
+                "--members",
+                "--name",
+                "--replicas",
+                "--slots",
+                "--own-hosts",
+                "--insecure",
+                "--like",
+                "--token-only",
+                "--token-out")) {
+            require(
+                    !given(option),
+                    "--from-snapshot takes the settings and users of the snapshot, so it excludes " + option);
+        }
+        RestoreClusterResponse cluster = new ClusterRestore(
+                        Endpoint.of(options()), options().timeout(), this::say)
+                .run(request.toBuilder().setNodes(nodes).build(), patience == null ? WAIT_FOR_NUMBER : patience);
+        Table table = new Table("NODE", "ADDRESS", "RACK");
+        cluster.getNodesList().forEach(node -> table.row(node.getId(), node.getPeerAddress(), node.getRack()));
+        result(ClusterRestore.json(cluster), table.toString());
+        terminal().out().flush();
+        say("cluster " + cluster.getClusterId() + " is restored from snapshot " + cluster.getSnapshotName());
+        say(RestoreOptions.SWITCHED_OFF);
+        say(FenceOption.note(request.getFenceAbove()));
+        say("next: check 'kvctl cluster status', and restart your applications");
+    }
 
-private boolean given(String... names) {
+    private boolean given(String... names) {
         return Stream.of(names).anyMatch(spec().commandLine().getParseResult()::hasMatchedOption);
     }
 
@@ -212,8 +233,10 @@ private boolean given(String... names) {
                 .build();
         List<Endpoint> endpoints = Endpoint.of(options());
         WaitingNodes waiting = new WaitingNodes(endpoints, options().timeout(), this::say);
-        Optional<InitClusterResponse> founded =
-                waiting.found(stubs -> stubs.founding().initCluster(request), patience != null ? patience : nodes == 0 ? WAIT : WAIT_FOR_NUMBER, expected);
+        Optional<InitClusterResponse> founded = waiting.found(
+                stubs -> stubs.founding().initCluster(request),
+                patience != null ? patience : nodes == 0 ? WAIT : WAIT_FOR_NUMBER,
+                expected);
         if (founded.isEmpty()) {
             say("no node at " + endpoints.get(0) + " waits for a cluster, so this writes bootstrap files");
             return false;

@@ -1,7 +1,5 @@
 package dev.quorate.cli.cluster;
 
-import java.util.HashSet;
-import java.util.Set;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
@@ -15,134 +13,184 @@ import dev.quorate.proto.admin.v1.ListStoredSnapshotsRequest;
 import dev.quorate.proto.admin.v1.ListStoredSnapshotsResponse;
 import dev.quorate.proto.admin.v1.RestoreClusterRequest;
 import dev.quorate.proto.admin.v1.RestoreClusterResponse;
+import dev.quorate.proto.admin.v1.RestoreClusterResponse.RestoredNode;
 import dev.quorate.proto.admin.v1.StoreListing;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import dev.quorate.proto.admin.v1.RestoreClusterResponse.RestoredNode;
 
 /** Has the nodes that wait restore a snapshot from their store, and follows their progress. The nodes go on without it. */
 public final class ClusterRestore {
-/** The node that is asked reads the store, and then lets each other node try it. */
-private static final Duration ANSWER_LIMIT = Duration.ofMinutes(10);
+    /** The node that is asked reads the store, and then lets each other node try it. */
+    private static final Duration ANSWER_LIMIT = Duration.ofMinutes(10);
 
-private static final long FIRST_PAUSE_MILLIS = 250;
-private static final long LONGEST_PAUSE_MILLIS = 5000;
-private static final Duration BETWEEN_LINES = Duration.ofSeconds(5);
+    private static final long FIRST_PAUSE_MILLIS = 250;
+    private static final long LONGEST_PAUSE_MILLIS = 5000;
+    private static final Duration BETWEEN_LINES = Duration.ofSeconds(5);
 
-/** A node closes its ports while it copies its tables and starts, whatever patience the operator has with missing ones. */
-private static final Duration START_PATIENCE = Duration.ofMinutes(2);
+    /** A node closes its ports while it copies its tables and starts, whatever patience the operator has with missing ones. */
+    private static final Duration START_PATIENCE = Duration.ofMinutes(2);
 
-private final WaitingNodes waiting;
-private final Consumer<String> progress;
+    private final WaitingNodes waiting;
+    private final Consumer<String> progress;
 
-public ClusterRestore(List<Endpoint> endpoints, Duration timeout, Consumer<String> progress) {
-this.waiting = new WaitingNodes(endpoints, timeout, progress);
-this.progress = progress;
-}
+    public ClusterRestore(List<Endpoint> endpoints, Duration timeout, Consumer<String> progress) {
+        this.waiting = new WaitingNodes(endpoints, timeout, progress);
+        this.progress = progress;
+    }
 
-/** The contents of the store; empty if the node is a member, which answers on its admin port. */
-public Optional<StoreListing> stored() throws InterruptedException {
-ListStoredSnapshotsResponse response;
-try { response = ask(stub -> stub.listStoredSnapshots(ListStoredSnapshotsRequest.getDefaultInstance()), Duration.ZERO);
-} catch (CommandFailure failure) {
-if (waiting.metMember()) { return Optional.empty(); }
-// The next steps of a bootstrap do not fit here.
-throw failure.getCause() instanceof CommandFailure plain ? plain : failure;
-}
-if (response.hasProblem()) { throw StoreProblems.failure(response.getProblem()); }
-return Optional.of(response.getListing());
-}
+    /** The contents of the store; empty if the node is a member, which answers on its admin port. */
+    public Optional<StoreListing> stored() throws InterruptedException {
+        ListStoredSnapshotsResponse response;
+        try {
+            response = ask(
+                    stub -> stub.listStoredSnapshots(ListStoredSnapshotsRequest.getDefaultInstance()), Duration.ZERO);
+        } catch (CommandFailure failure) {
+            if (waiting.metMember()) {
+                return Optional.empty();
+            }
+            // The next steps of a bootstrap do not fit here.
+            throw failure.getCause() instanceof CommandFailure plain ? plain : failure;
+        }
+        if (response.hasProblem()) {
+            throw StoreProblems.failure(response.getProblem());
+        }
+        return Optional.of(response.getListing());
+    }
 
-/**
- * Returns when the restored cluster serves.
- *
- * @param patience runs only while nodes are missing or report a problem
- */
-public RestoreClusterResponse run(RestoreClusterRequest request, Duration patience) throws InterruptedException {
-RestoreClusterResponse state = step(request, patience);
-if (state.getRestored()) { progress.accept("the cluster is restored already, and keeps what was written since"); }
-state.getWarningsList().forEach(warning -> progress.accept("warning: " + warning));
-Duration forStart = Collections.max(List.of(patience, START_PATIENCE));
-long beganNanos = System.nanoTime();
-long soundAtNanos = beganNanos;
-long shownAtNanos = beganNanos;
-Set<String> seenWell = new HashSet<>();
-while (!state.getRestored()) {
-state.getNodesList().stream().filter(node -> node.getProblem().isEmpty()).forEach(node -> seenWell.add(node.getId()));
-long nanos = System.nanoTime();
-List<RestoredNode> stuck = state.getNodesList().stream().filter(node -> !node.getProblem().isEmpty() && !request.getWithoutList().contains(node.getId())).toList();
-boolean mayBeStarting = stuck.stream().allMatch(node -> node.getTotalBytes() == 0 && seenWell.contains(node.getId()));
-if (stuck.isEmpty()) { soundAtNanos = nanos; } else if (nanos - soundAtNanos > (mayBeStarting ? forStart : patience).toNanos()) { throw stuck(stuck); }
-if (nanos - shownAtNanos >= BETWEEN_LINES.toNanos()) { progress.accept(line(state) + problems(stuck)); shownAtNanos = nanos; }
-// Each call leaves a line in the audit log, so a long restore is asked less often.
-Thread.sleep(Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS + TimeUnit.NANOSECONDS.toMillis(nanos - beganNanos) / 50));
-state = next(request, state, forStart);
-}
-var unused = waiting.awaitService();
-return state;
-}
+    /**
+     * Returns when the restored cluster serves.
+     *
+     * @param patience runs only while nodes are missing or report a problem
+     */
+    public RestoreClusterResponse run(RestoreClusterRequest request, Duration patience) throws InterruptedException {
+        RestoreClusterResponse state = step(request, patience);
+        if (state.getRestored()) {
+            progress.accept("the cluster is restored already, and keeps what was written since");
+        }
+        state.getWarningsList().forEach(warning -> progress.accept("warning: " + warning));
+        Duration forStart = Collections.max(List.of(patience, START_PATIENCE));
+        long beganNanos = System.nanoTime();
+        long soundAtNanos = beganNanos;
+        long shownAtNanos = beganNanos;
+        Set<String> seenWell = new HashSet<>();
+        while (!state.getRestored()) {
+            state.getNodesList().stream()
+                    .filter(node -> node.getProblem().isEmpty())
+                    .forEach(node -> seenWell.add(node.getId()));
+            long nanos = System.nanoTime();
+            List<RestoredNode> stuck = state.getNodesList().stream()
+                    .filter(node -> !node.getProblem().isEmpty()
+                            && !request.getWithoutList().contains(node.getId()))
+                    .toList();
+            boolean mayBeStarting =
+                    stuck.stream().allMatch(node -> node.getTotalBytes() == 0 && seenWell.contains(node.getId()));
+            if (stuck.isEmpty()) {
+                soundAtNanos = nanos;
+            } else if (nanos - soundAtNanos > (mayBeStarting ? forStart : patience).toNanos()) {
+                throw stuck(stuck);
+            }
+            if (nanos - shownAtNanos >= BETWEEN_LINES.toNanos()) {
+                progress.accept(line(state) + problems(stuck));
+                shownAtNanos = nanos;
+            }
+            // Each call leaves a line in the audit log, so a long restore is asked less often.
+            Thread.sleep(Math.min(
+                    LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS + TimeUnit.NANOSECONDS.toMillis(nanos - beganNanos) / 50));
+            state = next(request, state, forStart);
+        }
+        var unused = waiting.awaitService();
+        return state;
+    }
 
-private RestoreClusterResponse next(RestoreClusterRequest request, RestoreClusterResponse before, Duration patience) throws InterruptedException {
-try { return step(request, patience); } catch (CommandFailure failure) {
-// Only a member has the users of the snapshot, who need not include this caller.
-if (WaitingNodes.isClosed(failure)) { return before.toBuilder().setRestored(true).build(); }
-throw failure;
-}
-}
+    private RestoreClusterResponse next(RestoreClusterRequest request, RestoreClusterResponse before, Duration patience)
+            throws InterruptedException {
+        try {
+            return step(request, patience);
+        } catch (CommandFailure failure) {
+            // Only a member has the users of the snapshot, who need not include this caller.
+            if (WaitingNodes.isClosed(failure)) {
+                return before.toBuilder().setRestored(true).build();
+            }
+            throw failure;
+        }
+    }
 
-private RestoreClusterResponse step(RestoreClusterRequest request, Duration patience) throws InterruptedException {
-RestoreClusterResponse response = ask(stub -> stub.restoreCluster(request), patience);
-if (response.hasProblem()) { throw StoreProblems.failure(response.getProblem()); }
-return response;
-}
+    private RestoreClusterResponse step(RestoreClusterRequest request, Duration patience) throws InterruptedException {
+        RestoreClusterResponse response = ask(stub -> stub.restoreCluster(request), patience);
+        if (response.hasProblem()) {
+            throw StoreProblems.failure(response.getProblem());
+        }
+        return response;
+    }
 
-private <T> T ask(Function<FoundingServiceGrpc.FoundingServiceBlockingStub, T> call, Duration patience) throws InterruptedException {
-ClusterConnection.Call<T> patient = stubs -> {
-try { return call.apply(stubs.founding().withDeadlineAfter(ANSWER_LIMIT)); } catch (StatusRuntimeException failed) {
-// A waiting node gives this answer to each method that it does not know, and advises an empty cluster.
-com.google.rpc.Status status = StatusProto.fromThrowable(failed);
-if (status != null && NodeError.reason(status).filter("NODE_STARTING"::equals).isPresent()) { throw StoreProblems.formerRelease(failed); }
-throw failed;
-}
-};
-return waiting.found(StoreProblems.ofThisRelease(patient), patience, true).orElseThrow();
-}
+    private <T> T ask(Function<FoundingServiceGrpc.FoundingServiceBlockingStub, T> call, Duration patience)
+            throws InterruptedException {
+        ClusterConnection.Call<T> patient = stubs -> {
+            try {
+                return call.apply(stubs.founding().withDeadlineAfter(ANSWER_LIMIT));
+            } catch (StatusRuntimeException failed) {
+                // A waiting node gives this answer to each method that it does not know, and advises an empty cluster.
+                com.google.rpc.Status status = StatusProto.fromThrowable(failed);
+                if (status != null
+                        && NodeError.reason(status)
+                                .filter("NODE_STARTING"::equals)
+                                .isPresent()) {
+                    throw StoreProblems.formerRelease(failed);
+                }
+                throw failed;
+            }
+        };
+        return waiting.found(StoreProblems.ofThisRelease(patient), patience, true)
+                .orElseThrow();
+    }
 
-private static String line(RestoreClusterResponse state) {
-List<RestoredNode> nodes = state.getNodesList();
-return "fetched " + Quantities.bytes(nodes.stream().mapToLong(RestoredNode::getDoneBytes).sum()) + " of " + Quantities.bytes(nodes.stream().mapToLong(RestoredNode::getTotalBytes).sum())
-+ "; " + nodes.stream().filter(RestoredNode::getFetched).count() + " of " + nodes.size() + " nodes are done";
-}
+    private static String line(RestoreClusterResponse state) {
+        List<RestoredNode> nodes = state.getNodesList();
+        return "fetched "
+                + Quantities.bytes(
+                        nodes.stream().mapToLong(RestoredNode::getDoneBytes).sum()) + " of "
+                + Quantities.bytes(
+                        nodes.stream().mapToLong(RestoredNode::getTotalBytes).sum()) + "; "
+                + nodes.stream().filter(RestoredNode::getFetched).count() + " of " + nodes.size() + " nodes are done";
+    }
 
-private static String problems(List<RestoredNode> nodes) {
-return nodes.stream().map(node -> "\n  " + node.getId() + " at " + node.getPeerAddress() + ": " + node.getProblem()).collect(Collectors.joining());
-}
+    private static String problems(List<RestoredNode> nodes) {
+        return nodes.stream()
+                .map(node -> "\n  " + node.getId() + " at " + node.getPeerAddress() + ": " + node.getProblem())
+                .collect(Collectors.joining());
+    }
 
-private static CommandFailure stuck(List<RestoredNode> nodes) {
-return new CommandFailure(ExitCode.UNAVAILABLE, "the restore waits for these nodes, and goes on by itself when they have their parts:" + problems(nodes),
-"correct that, and run the same command again. If their parts or machines are lost, add --without " + nodes.stream().map(RestoredNode::getId).collect(Collectors.joining(",")));
-}
+    private static CommandFailure stuck(List<RestoredNode> nodes) {
+        return new CommandFailure(
+                ExitCode.UNAVAILABLE,
+                "the restore waits for these nodes, and goes on by itself when they have their parts:"
+                        + problems(nodes),
+                "correct that, and run the same command again. If their parts or machines are lost, add --without "
+                        + nodes.stream().map(RestoredNode::getId).collect(Collectors.joining(",")));
+    }
 
-static JsonObject json(RestoreClusterResponse cluster) {
-JsonObject json = new JsonObject();
-json.addProperty("clusterId", cluster.getClusterId());
-json.addProperty("snapshot", cluster.getSnapshotName());
-json.add("nodes", Json.array(cluster.getNodesList(), node -> {
-JsonObject each = new JsonObject();
-each.addProperty("id", node.getId());
-each.addProperty("peerAddress", node.getPeerAddress());
-each.addProperty("rack", node.getRack());
-return each;
-}));
-json.add("warnings", Json.strings(cluster.getWarningsList()));
-return json;
-}
+    static JsonObject json(RestoreClusterResponse cluster) {
+        JsonObject json = new JsonObject();
+        json.addProperty("clusterId", cluster.getClusterId());
+        json.addProperty("snapshot", cluster.getSnapshotName());
+        json.add("nodes", Json.array(cluster.getNodesList(), node -> {
+            JsonObject each = new JsonObject();
+            each.addProperty("id", node.getId());
+            each.addProperty("peerAddress", node.getPeerAddress());
+            each.addProperty("rack", node.getRack());
+            return each;
+        }));
+        json.add("warnings", Json.strings(cluster.getWarningsList()));
+        return json;
+    }
 }

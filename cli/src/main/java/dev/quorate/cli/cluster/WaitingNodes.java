@@ -8,8 +8,6 @@ import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.proto.admin.v1.InitClusterRequest;
-import dev.quorate.proto.admin.v1.InitClusterResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
@@ -101,9 +99,13 @@ final class WaitingNodes {
     }
 
     /** Whether the last call has failed because the node has a cluster. */
-boolean metMember() { return refusal.flatMap(NodeError::reason).filter("ALREADY_FOUNDED"::equals).isPresent(); }
+    boolean metMember() {
+        return refusal.flatMap(NodeError::reason)
+                .filter("ALREADY_FOUNDED"::equals)
+                .isPresent();
+    }
 
-private <T> T ask(Stubs stubs, ClusterConnection.Call<T> request) {
+    private <T> T ask(Stubs stubs, ClusterConnection.Call<T> request) {
         try {
             return request.on(stubs);
         } catch (StatusRuntimeException failed) {

@@ -1,6 +1,5 @@
 package dev.quorate.cli.connect;
 
-import dev.quorate.proto.admin.v1.SnapshotStoreServiceGrpc;
 import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
@@ -24,6 +23,7 @@ import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.RescueServiceGrpc;
 import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
 import dev.quorate.proto.admin.v1.SnapshotServiceGrpc;
+import dev.quorate.proto.admin.v1.SnapshotStoreServiceGrpc;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
@@ -104,9 +104,11 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
         return SnapshotServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
     }
 
-    public SnapshotStoreServiceGrpc.SnapshotStoreServiceBlockingStub snapshotStore() { return SnapshotStoreServiceGrpc.newBlockingStub(channel).withDeadline(deadline); }
+    public SnapshotStoreServiceGrpc.SnapshotStoreServiceBlockingStub snapshotStore() {
+        return SnapshotStoreServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
 
-public GetAutoscaleResponse getAutoscale() {
+    public GetAutoscaleResponse getAutoscale() {
         return autoscale().getAutoscale(GetAutoscaleRequest.getDefaultInstance());
     }
 

@@ -1,8 +1,8 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.backup.Workers;
 import dev.quorate.cli.cluster.FenceOption;
 import dev.quorate.cli.cluster.RestoreOptions;
-import dev.quorate.cli.backup.Workers;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.program.ExitHook;
@@ -100,10 +100,12 @@ public final class LocalRestore {
     void run(String heap, boolean salvage, long fenceAbove) throws IOException, InterruptedException {
         ClusterFile cluster = folder.read().orElse(null);
         RestorePlan completed = cluster == null ? null : earlierPlan(folder.restoredPlan());
-if (completed != null) {
-if (completed.getFenceAbove() < fenceAbove) {
-throw CommandFailure.precondition(folder.root() + " is restored already, without --fence-above " + fenceAbove, "restore the snapshot in another folder with --dir");
-}
+        if (completed != null) {
+            if (completed.getFenceAbove() < fenceAbove) {
+                throw CommandFailure.precondition(
+                        folder.root() + " is restored already, without --fence-above " + fenceAbove,
+                        "restore the snapshot in another folder with --dir");
+            }
             progress.accept(folder.root() + " is restored from " + parts.title()
                     + " already, and keeps what was written since");
             return;
@@ -115,8 +117,10 @@ throw CommandFailure.precondition(folder.root() + " is restored already, without
                         folder.root() + " holds a cluster that is not from " + parts.title(),
                         holdsAPart() ? "restore it in another folder with --dir" : DevUpCommand.OTHER_CLUSTER);
             }
-            if (unfinished.getFenceAbove() < fenceAbove || !unfinished.getMembersList().stream()
-                    .allMatch(member -> member.getHasPart() == parts.parts().containsKey(member.getNode()))) {
+            if (unfinished.getFenceAbove() < fenceAbove
+                    || !unfinished.getMembersList().stream()
+                            .allMatch(member ->
+                                    member.getHasPart() == parts.parts().containsKey(member.getNode()))) {
                 progress.accept("the unfinished restore was planned with other parts or options: beginning again");
                 for (ClusterFile.Node node : cluster.nodes()) {
                     folder.wipeData(node);
@@ -126,10 +130,10 @@ throw CommandFailure.precondition(folder.root() + " is restored already, without
         }
         restoreAll(cluster == null ? create(heap, fenceAbove) : cluster, salvage);
         Files.move(folder.restorePlan(), folder.restoredPlan(), StandardCopyOption.ATOMIC_MOVE);
-        progress.accept(RestoreOptions.SWITCHED_OFF); progress.accept(FenceOption.note(fenceAbove));
+        progress.accept(RestoreOptions.SWITCHED_OFF);
+        progress.accept(FenceOption.note(fenceAbove));
     }
 
-    
     /** Then wiping the cluster would delete the snapshot. */
     private boolean holdsAPart() throws IOException {
         for (SnapshotParts.Part part : parts.parts().values()) {
@@ -141,7 +145,7 @@ throw CommandFailure.precondition(folder.root() + " is restored already, without
     }
 
     /** Null unless the file has a plan for this snapshot. */
-private @Nullable RestorePlan earlierPlan(Path file) throws IOException {
+    private @Nullable RestorePlan earlierPlan(Path file) throws IOException {
         if (Files.notExists(file)) {
             return null;
         }
@@ -161,10 +165,12 @@ private @Nullable RestorePlan earlierPlan(Path file) throws IOException {
             int number = Integer.parseInt(member.getNode().substring(1));
             nodes.put(member.getNode(), new ClusterFile.Node(number, port, port + 1, port + 2, heap, null));
         }
-        RestorePlan plan = parts.plan(id -> {
-            ClusterFile.Node node = Objects.requireNonNull(nodes.get(id));
-            return new MemberAddresses(node.clientAddress(), node.peerAddress(), node.adminAddress());
-        }, fenceAbove);
+        RestorePlan plan = parts.plan(
+                id -> {
+                    ClusterFile.Node node = Objects.requireNonNull(nodes.get(id));
+                    return new MemberAddresses(node.clientAddress(), node.peerAddress(), node.adminAddress());
+                },
+                fenceAbove);
         ClusterFile cluster =
                 new ClusterFile(plan.getClusterId(), replicas(), List.copyOf(nodes.values()), Optional.empty());
         if (parts.common().getRequiresTls()) {

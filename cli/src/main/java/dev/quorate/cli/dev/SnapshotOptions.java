@@ -2,13 +2,13 @@ package dev.quorate.cli.dev;
 
 import dev.quorate.cli.cluster.FenceOption;
 import dev.quorate.cli.cluster.RestoreOptions;
-import picocli.CommandLine.Mixin;
 import dev.quorate.cli.snapshot.SnapshotParts;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Terminal;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options by which {@code dev up} creates its cluster from a snapshot. */
@@ -31,14 +31,16 @@ final class SnapshotOptions {
     @Option(names = "--salvage", description = "Restore the parts even if some of their runs are missing or damaged.")
     boolean salvage;
 
-@Mixin FenceOption fence;
+    @Mixin
+    FenceOption fence;
 
     /** Null without a snapshot. */
     @Nullable
     SnapshotParts read(Terminal terminal) {
         if (places.isEmpty()) {
             CommandFailure.require(
-                    wanted == null && !unsafe && !salvage, "--name, --unsafe and --salvage need --from-snapshot"); CommandFailure.require(fence.above() == 0, "--fence-above needs --from-snapshot");
+                    wanted == null && !unsafe && !salvage, "--name, --unsafe and --salvage need --from-snapshot");
+            CommandFailure.require(fence.above() == 0, "--fence-above needs --from-snapshot");
             return null;
         }
         SnapshotParts parts = SnapshotParts.read(

@@ -59,8 +59,11 @@ final class SnapshotAttempt {
     /** Returns when each member has taken its part, or has failed. */
     void take(Collection<String> members, boolean forUpload) throws InterruptedException {
         toDiscard.addAll(members);
-        BeginSnapshotRequest begin =
-                BeginSnapshotRequest.newBuilder().setName(name).setId(id).setForUpload(forUpload).build();
+        BeginSnapshotRequest begin = BeginSnapshotRequest.newBuilder()
+                .setName(name)
+                .setId(id)
+                .setForUpload(forUpload)
+                .build();
         SnapshotNodes.Answers<?> begun = nodes.ask(members, "begin", stub -> stub.beginSnapshot(begin));
         begun.problems().forEach(this::leaveOut);
         // Another command may have finished a snapshot of this name since the members listed theirs.

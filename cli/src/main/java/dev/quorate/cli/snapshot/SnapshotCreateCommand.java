@@ -1,15 +1,11 @@
 package dev.quorate.cli.snapshot;
 
-import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.terminal.CommandFailure;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.MetricsFile;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -17,7 +13,11 @@ import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,31 +30,43 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "The snapshot has every strict write that was acknowledged before the command began. Without --upload it stays in the folder snapshots/NAME of each data"
-+ " directory, so copy the folders elsewhere. Nodes may be missing if the others have all acknowledged writes;"
+                    + " directory, so copy the folders elsewhere. Nodes may be missing if the others have all acknowledged writes;"
                     + " otherwise it exits with 5. It exits with 9 if a node fails at the very end, and the same command then completes the snapshot.",
             "",
             "With --upload, each node sends its part to the store that snapshots.store names, and then deletes it locally. It exits with 9 if the snapshot is stored, but a node's upload or the removal of expired snapshots has failed.",
-"", "Examples:", "  kvctl snapshot create --upload --keep 14d",
+            "",
+            "Examples:",
+            "  kvctl snapshot create --upload --keep 14d",
             "  kvctl snapshot create friday",
             "  kvctl snapshot create friday --wait 2h -o json"
         })
 final class SnapshotCreateCommand extends KvctlCommand {
-    private static final DateTimeFormatter TIME_AS_NAME = DateTimeFormatter.ofPattern("uuuu-MM-dd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME_AS_NAME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-@Parameters(arity = "0..1", paramLabel = "NAME", description = "A letter or digit, and up to 63 of A-Z a-z 0-9 . _ - Default: the time in UTC, such as 2031-05-02-030000.")
-private @Nullable String givenName;
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NAME",
+            description =
+                    "A letter or digit, and up to 63 of A-Z a-z 0-9 . _ - Default: the time in UTC, such as 2031-05-02-030000.")
+    private @Nullable String givenName;
 
-@Option(names = "--upload", description = "Send the snapshot to the store, and remove the expired ones there.")
-private boolean upload;
+    @Option(names = "--upload", description = "Send the snapshot to the store, and remove the expired ones there.")
+    private boolean upload;
 
-@Option(names = "--keep", paramLabel = "DURATION", description = "With --upload: keep it for at least this long, such as 14d. Default: until 'snapshot rm --stored'.")
-private @Nullable Duration keep;
+    @Option(
+            names = "--keep",
+            paramLabel = "DURATION",
+            description =
+                    "With --upload: keep it for at least this long, such as 14d. Default: until 'snapshot rm --stored'.")
+    private @Nullable Duration keep;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "10m",
-            description = "Time limit for moving slots to arrive, and for another upload to end. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Time limit for moving slots to arrive, and for another upload to end. Default: ${DEFAULT-VALUE}.")
     private Duration patience;
 
     @Option(
@@ -75,18 +87,22 @@ private @Nullable Duration keep;
 
     @Override
     protected ExitCode run() throws InterruptedException {
-        if (givenName != null) { SnapshotNames.check(givenName); }
-CommandFailure.require(keep == null || upload, "--keep needs --upload");
-CommandFailure.require(keep == null || keep.toSeconds() >= 1, "--keep must be at least 1s");
+        if (givenName != null) {
+            SnapshotNames.check(givenName);
+        }
+        CommandFailure.require(keep == null || upload, "--keep needs --upload");
+        CommandFailure.require(keep == null || keep.toSeconds() >= 1, "--keep must be at least 1s");
         MetricsFile metrics = metricsFile == null
                 ? null
                 : new MetricsFile(terminal().workingDirectory().resolve(metricsFile), "snapshot");
         try (SignalAsInterrupt ignored = new SignalAsInterrupt();
                 AdminConnection admin = AdminConnection.of(options())) {
             Levels.requireRunsAndChanges(admin.topology(), "snapshot create");
-            if (upload) { return upload(admin, metrics); }
-String name = name();
-SnapshotTaking taking = new SnapshotTaking(
+            if (upload) {
+                return upload(admin, metrics);
+            }
+            String name = name();
+            SnapshotTaking taking = new SnapshotTaking(
                     new SnapshotTaking.Order(name, unsafe, false, patience, pause), admin, options(), this::say);
             TakenSnapshot taken = taking.take();
             String clusterId = admin.topology().getClusterId();
@@ -107,23 +123,32 @@ SnapshotTaking taking = new SnapshotTaking(
         return ExitCode.OK;
     }
 
-    private String name() { return givenName == null ? TIME_AS_NAME.format(Instant.now()) : givenName; }
+    private String name() {
+        return givenName == null ? TIME_AS_NAME.format(Instant.now()) : givenName;
+    }
 
-private ExitCode upload(AdminConnection admin, @Nullable MetricsFile metrics) throws InterruptedException {
-UploadedSnapshot uploaded;
-try (StoreNodes nodes = new StoreNodes(options(), ClusterChanges.cluster(admin), this::say)) {
-nodes.reserve(patience);
-SnapshotTaking.Order order = new SnapshotTaking.Order(name(), unsafe, true, patience, pause);
-uploaded = new SnapshotUpload(nodes, order, keep).run(new SnapshotTaking(order, admin, options(), this::say));
-}
-if (options().json()) { printJson(uploaded.json()); } else { print(uploaded.table()); }
-uploaded.explain(this::say);
-if (metrics != null) { metrics.succeeded(admin.topology().getClusterId(), uploaded.taken().start()); }
-uploaded.requireNoFailure();
-return ExitCode.OK;
-}
+    private ExitCode upload(AdminConnection admin, @Nullable MetricsFile metrics) throws InterruptedException {
+        UploadedSnapshot uploaded;
+        try (StoreNodes nodes = new StoreNodes(options(), ClusterChanges.cluster(admin), this::say)) {
+            nodes.reserve(patience);
+            SnapshotTaking.Order order = new SnapshotTaking.Order(name(), unsafe, true, patience, pause);
+            uploaded =
+                    new SnapshotUpload(nodes, order, keep).run(new SnapshotTaking(order, admin, options(), this::say));
+        }
+        if (options().json()) {
+            printJson(uploaded.json());
+        } else {
+            print(uploaded.table());
+        }
+        uploaded.explain(this::say);
+        if (metrics != null) {
+            metrics.succeeded(admin.topology().getClusterId(), uploaded.taken().start());
+        }
+        uploaded.requireNoFailure();
+        return ExitCode.OK;
+    }
 
-private void explain(String name, TakenSnapshot taken) {
+    private void explain(String name, TakenSnapshot taken) {
         taken.missing().forEach((node, cause) -> say("warning: " + node + " has no part: " + cause));
         taken.verdict()
                 .getRecoveringList()

@@ -10,11 +10,15 @@ import picocli.CommandLine.Command;
         subcommands = {
             SnapshotCreateCommand.class,
             SnapshotLsCommand.class,
-            SnapshotVerifyCommand.class, SnapshotRmCommand.class,
+            SnapshotVerifyCommand.class,
+            SnapshotRmCommand.class,
             SnapshotPlanCommand.class
         },
         footer = {
             "",
-            "Examples:", "  kvctl snapshot create --upload --keep 14d", "  kvctl snapshot ls --stored", "  kvctl cluster init --from-snapshot 2031-05-02-030000"
+            "Examples:",
+            "  kvctl snapshot create --upload --keep 14d",
+            "  kvctl snapshot ls --stored",
+            "  kvctl cluster init --from-snapshot 2031-05-02-030000"
         })
 public final class SnapshotGroup {}

@@ -1,20 +1,19 @@
 package dev.quorate.cli.snapshot;
 
-import dev.quorate.cli.cluster.ClusterRestore;
-import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.proto.admin.v1.StartStoreJobRequest;
-import dev.quorate.proto.admin.v1.StoreListing;
-import picocli.CommandLine.Option;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.quorate.cli.cluster.ClusterRestore;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.ListSnapshotsResponse;
+import dev.quorate.proto.admin.v1.StartStoreJobRequest;
+import dev.quorate.proto.admin.v1.StoreListing;
 import dev.quorate.proto.admin.v1.StoredSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Sets the parts on all nodes against those that their lists name. */
 @Command(
@@ -37,7 +37,10 @@ import picocli.CommandLine.Command;
                     + " Exits with 9 if a node does not answer.",
             "",
             "With --stored, STATE is complete; unsafe if it was stored with too few parts; damaged if 'snapshot verify' has found that; suspect if it may share a damaged file; or incomplete. NODES is how many its restore needs.",
-"", "Examples:", "  kvctl snapshot ls", "  kvctl snapshot ls --stored"
+            "",
+            "Examples:",
+            "  kvctl snapshot ls",
+            "  kvctl snapshot ls --stored"
         })
 final class SnapshotLsCommand extends KvctlCommand {
     /** @param part null if the node shows none */
@@ -48,11 +51,18 @@ final class SnapshotLsCommand extends KvctlCommand {
             String state,
             @Nullable StoredSnapshot part) {}
 
-    @Option(names = "--stored", description = "List the snapshots of all clusters in the store. A node that waits for a cluster answers too.")
-private boolean stored;
+    @Option(
+            names = "--stored",
+            description =
+                    "List the snapshots of all clusters in the store. A node that waits for a cluster answers too.")
+    private boolean stored;
 
-@Override
-    protected ExitCode run() throws InterruptedException { if (stored) { listStored(); return ExitCode.OK; }
+    @Override
+    protected ExitCode run() throws InterruptedException {
+        if (stored) {
+            listStored();
+            return ExitCode.OK;
+        }
         SnapshotNodes.Answers<ListSnapshotsResponse> listed;
         List<String> members;
         try (SnapshotNodes nodes =
@@ -77,18 +87,29 @@ private boolean stored;
     }
 
     private void listStored() throws InterruptedException {
-StoreListing listing = new ClusterRestore(Endpoint.of(options()), options().timeout(), this::say).stored().orElse(null);
-if (listing == null) {
-try (StoreNodes nodes = StoreNodes.of(options(), this::say)) {
-listing = nodes.onAny(StartStoreJobRequest.newBuilder().setList(StartStoreJobRequest.ListJob.getDefaultInstance()), "the store cannot be listed").getListing();
-}
-}
-if (options().json()) { printJson(StoredSnapshots.json(listing));
-} else if (listing.getSnapshotsCount() == 0) { say("no snapshots in " + listing.getStore());
-} else { print(StoredSnapshots.table(listing)); }
-}
+        StoreListing listing = new ClusterRestore(
+                        Endpoint.of(options()), options().timeout(), this::say)
+                .stored()
+                .orElse(null);
+        if (listing == null) {
+            try (StoreNodes nodes = StoreNodes.of(options(), this::say)) {
+                listing = nodes.onAny(
+                                StartStoreJobRequest.newBuilder()
+                                        .setList(StartStoreJobRequest.ListJob.getDefaultInstance()),
+                                "the store cannot be listed")
+                        .getListing();
+            }
+        }
+        if (options().json()) {
+            printJson(StoredSnapshots.json(listing));
+        } else if (listing.getSnapshotsCount() == 0) {
+            say("no snapshots in " + listing.getStore());
+        } else {
+            print(StoredSnapshots.table(listing));
+        }
+    }
 
-private static List<Line> linesOf(
+    private static List<Line> linesOf(
             String name, List<String> members, SnapshotNodes.Answers<ListSnapshotsResponse> listed) {
         SortedMap<String, StoredSnapshot> parts = SnapshotNodes.named(name, listed);
         SortedMap<String, String> promisedIds = SnapshotNames.byNode();

@@ -1,14 +1,12 @@
 package dev.quorate.cli.snapshot;
 
-import dev.quorate.proto.files.RestorePlans;
-import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.FinishSnapshotRequest;
 import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.backup.v1.SnapshotMember;
+import dev.quorate.proto.files.RestorePlans;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** The parts of one snapshot that are at hand for a restore, as their lists describe them. */
 public final class SnapshotParts {
     public static final String NAME_HELP = "The name or id of the snapshot, if the folders hold several.";
-    
 
     /** One node's list, and where it is. */
     public record Part(Path file, SnapshotList list) {
@@ -142,11 +139,16 @@ public final class SnapshotParts {
      * @param homes the addresses of a member, by its id
      */
     public RestorePlan plan(Function<String, MemberAddresses> homes, long fenceAbove) {
-List<SnapshotList> lists = parts.values().stream().map(Part::list).toList();
-return RestorePlans.draw(lists, homes.andThen(SnapshotParts::onNewDisk), Instant.now(), fenceAbove).build();
-}
+        List<SnapshotList> lists = parts.values().stream().map(Part::list).toList();
+        return RestorePlans.draw(lists, homes.andThen(SnapshotParts::onNewDisk), Instant.now(), fenceAbove)
+                .build();
+    }
 
-private static SnapshotMember.Builder onNewDisk(MemberAddresses home) {
-return SnapshotMember.newBuilder().setClientAddress(home.client()).setPeerAddress(home.peer()).setAdminAddress(home.admin()).setDisk(UUID.randomUUID().toString());
+    private static SnapshotMember.Builder onNewDisk(MemberAddresses home) {
+        return SnapshotMember.newBuilder()
+                .setClientAddress(home.client())
+                .setPeerAddress(home.peer())
+                .setAdminAddress(home.admin())
+                .setDisk(UUID.randomUUID().toString());
     }
 }

@@ -1,9 +1,8 @@
 package dev.quorate.cli.snapshot;
 
+import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.FenceOption;
 import dev.quorate.cli.cluster.RestoreOptions;
-import picocli.CommandLine.Mixin;
-import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -26,6 +25,7 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -68,7 +68,8 @@ final class SnapshotPlanCommand extends KvctlCommand {
     @Option(names = "--unsafe", description = RestoreOptions.UNSAFE_HELP)
     private boolean unsafe;
 
-@Mixin private FenceOption fence;
+    @Mixin
+    private FenceOption fence;
 
     @Option(names = "--out", paramLabel = "FILE", required = true, description = NewFile.SECRET_HELP)
     private Path out;
@@ -91,7 +92,8 @@ final class SnapshotPlanCommand extends KvctlCommand {
             print(table);
         }
         say("wrote " + file + ", which restores " + parts.title() + " as cluster " + plan.getClusterId());
-        say(RestoreOptions.SWITCHED_OFF); say(FenceOption.note(fence.above()));
+        say(RestoreOptions.SWITCHED_OFF);
+        say(FenceOption.note(fence.above()));
         say("next: copy the plan to each machine, and run its command there as the user of the node. PART is the folder"
                 + " of its part, and kvnode.yaml has 'join'" + (parts.common().getRequiresTls() ? " and 'tls'" : "")
                 + ". Then start all nodes, and delete the plan");

@@ -1,9 +1,5 @@
 package dev.quorate.cli.snapshot;
 
-import dev.quorate.proto.admin.v1.SnapshotInStore;
-import dev.quorate.proto.admin.v1.StartStoreJobRequest;
-import java.time.Duration;
-import picocli.CommandLine.Option;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -14,11 +10,15 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.ListSnapshotsResponse;
 import dev.quorate.proto.admin.v1.RemoveSnapshotRequest;
+import dev.quorate.proto.admin.v1.SnapshotInStore;
+import dev.quorate.proto.admin.v1.StartStoreJobRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Deletes the parts with a name on all nodes that answer. */
@@ -29,24 +29,32 @@ import picocli.CommandLine.Parameters;
             "",
             "Exits with 9 if a node does not answer. That node keeps its part until you run the command again.",
             "",
-            "Examples:", "  kvctl snapshot rm friday", "  kvctl snapshot rm --stored friday"
+            "Examples:",
+            "  kvctl snapshot rm friday",
+            "  kvctl snapshot rm --stored friday"
         })
 final class SnapshotRmCommand extends KvctlCommand {
     /** Long enough to take over from a command that was killed. */
-private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-@Parameters(paramLabel = "NAME", description = "The snapshot.")
+    @Parameters(paramLabel = "NAME", description = "The snapshot.")
     private String name;
 
-    @Option(names = "--stored", description = "Delete it in the store, and not on the nodes. Runs that other snapshots may share stay.")
-private boolean stored;
+    @Option(
+            names = "--stored",
+            description = "Delete it in the store, and not on the nodes. Runs that other snapshots may share stay.")
+    private boolean stored;
 
-@Mixin
+    @Mixin
     private Confirmation confirmation;
 
     @Override
     protected ExitCode run() throws InterruptedException {
-        SnapshotNames.check(name); if (stored) { removeStored(); return ExitCode.OK; }
+        SnapshotNames.check(name);
+        if (stored) {
+            removeStored();
+            return ExitCode.OK;
+        }
         SortedMap<String, String> problems = SnapshotNames.byNode();
         List<String> removed = List.of();
         try (SnapshotNodes nodes =
@@ -85,12 +93,19 @@ private boolean stored;
         return ExitCode.OK;
     }
 
-private void removeStored() throws InterruptedException {
-confirmation.ask(terminal(), "Snapshot " + name + " of this cluster is deleted in the store.");
-try (SignalAsInterrupt ignored = new SignalAsInterrupt(); StoreNodes nodes = StoreNodes.of(options(), this::say)) {
-nodes.reserve(PATIENCE);
-SnapshotInStore removed = nodes.onAny(StartStoreJobRequest.newBuilder().setRemove(name), "snapshot " + name + " was not removed").getSnapshot();
-if (options().json()) { printJson(StoredSnapshots.json(removed)); } else { printLine("removed snapshot " + removed.getName() + " from " + removed.getLocation()); }
-}
-}
+    private void removeStored() throws InterruptedException {
+        confirmation.ask(terminal(), "Snapshot " + name + " of this cluster is deleted in the store.");
+        try (SignalAsInterrupt ignored = new SignalAsInterrupt();
+                StoreNodes nodes = StoreNodes.of(options(), this::say)) {
+            nodes.reserve(PATIENCE);
+            SnapshotInStore removed = nodes.onAny(
+                            StartStoreJobRequest.newBuilder().setRemove(name), "snapshot " + name + " was not removed")
+                    .getSnapshot();
+            if (options().json()) {
+                printJson(StoredSnapshots.json(removed));
+            } else {
+                printLine("removed snapshot " + removed.getName() + " from " + removed.getLocation());
+            }
+        }
+    }
 }

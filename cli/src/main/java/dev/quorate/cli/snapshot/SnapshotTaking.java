@@ -1,6 +1,5 @@
 package dev.quorate.cli.snapshot;
 
-import java.util.Objects;
 import dev.quorate.cli.cluster.MoveProgress;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -69,7 +69,9 @@ final class SnapshotTaking {
         try {
             SnapshotNodes.Answers<ListSnapshotsResponse> listed = nodes.list(nodes.all());
             if (SnapshotNodes.named(order.name(), listed).values().stream().anyMatch(StoredSnapshot::getFinished)) {
-if (order.forUpload()) { throw SnapshotAttempt.exists(order.name(), "the nodes have a snapshot " + order.name()); }
+                if (order.forUpload()) {
+                    throw SnapshotAttempt.exists(order.name(), "the nodes have a snapshot " + order.name());
+                }
                 return complete(listed);
             }
             for (int number = 1; number <= MOST_ATTEMPTS; number++) {
@@ -215,12 +217,13 @@ if (order.forUpload()) { throw SnapshotAttempt.exists(order.name(), "the nodes h
             }
         });
         // The store's marker decides whether the other parts suffice.
-if (order.forUpload() && !parts.isEmpty()) {
-FinishSnapshotResponse verdict = Objects.requireNonNull(answers.given().get(parts.firstKey()));
-failed.putAll(missing(verdict, absent));
-return new TakenSnapshot(parts, failed, verdict);
-}
-if (!failed.isEmpty()) {
+        if (order.forUpload() && !parts.isEmpty()) {
+            FinishSnapshotResponse verdict =
+                    Objects.requireNonNull(answers.given().get(parts.firstKey()));
+            failed.putAll(missing(verdict, absent));
+            return new TakenSnapshot(parts, failed, verdict);
+        }
+        if (!failed.isEmpty()) {
             throw incomplete(parts.keySet(), failed);
         }
         FinishSnapshotResponse verdict = answers.given().values().iterator().next();

@@ -2,7 +2,6 @@ package dev.quorate.integration.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Credentials;
@@ -18,28 +17,16 @@ import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.proto.admin.v1.BeginSnapshotRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
-import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
-import dev.quorate.sdk.Lease;
 import dev.quorate.sdk.QuorateClient;
-import dev.quorate.sdk.ScanEntry;
 import dev.quorate.server.app.Kvnode;
-import dev.quorate.server.zstd.ZstdDictionary;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,15 +43,19 @@ final class SnapshotIT {
     @Test
     void restoresEveryKeyBesideTheLivingCluster() throws Exception {
         ClusterPlan plan = ClusterPlan.of(3, Trial.SEED).inThisJvm();
-        try (Cluster living = Cluster.start(
-                        folder.resolve("living"),
-                        plan.withSettings(WrittenRounds.SETTINGS));
+        try (Cluster living = Cluster.start(folder.resolve("living"), plan.withSettings(WrittenRounds.SETTINGS));
                 QuorateClient original = living.client();
                 Cluster restored = Cluster.prepare(folder.resolve("restored"), plan)) {
             WrittenRounds.createBuckets(living, folder.resolve("zdict"));
             living.administer("watch", "-b", "prices", "--until-complete", "--cursor-file", file("cursor"));
             refusesAUserWithoutAdminRights(living);
-            int promised = rounds.during(original, () -> assertThat(living.operator().succeeds(living.seeds(), "snapshot", "create", "friday").out()).contains(part(living, 1).toString(), part(living, 2).toString()));
+            int promised = rounds.during(
+                    original,
+                    () -> assertThat(living.operator()
+                                    .succeeds(living.seeds(), "snapshot", "create", "friday")
+                                    .out())
+                            .contains(
+                                    part(living, 1).toString(), part(living, 2).toString()));
             original.bucket("default", Codec.utf8()).put("later", "living");
             long lastFence = WrittenRounds.fence(original);
 

@@ -1,53 +1,32 @@
 package dev.quorate.integration.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Credentials;
-import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.integration.cluster.Cluster;
-import dev.quorate.integration.cluster.ClusterNode;
-import dev.quorate.integration.cluster.ClusterPlan;
-import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.load.Starvation;
-import dev.quorate.integration.load.Trial;
-import dev.quorate.integration.process.InProcessKvctl;
-import dev.quorate.integration.process.Programs.Ended;
-import dev.quorate.proto.admin.v1.BeginSnapshotRequest;
-import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Lease;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ScanEntry;
-import dev.quorate.server.app.Kvnode;
 import dev.quorate.server.zstd.ZstdDictionary;
-import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Rounds of writes and deletes to buckets of every type, and the check that a restored cluster has them. */
 final class WrittenRounds {
-static final String SETTINGS = "replication: {maxRecord: 64KiB, maxSiblings: 4}\n";
+    static final String SETTINGS = "replication: {maxRecord: 64KiB, maxSiblings: 4}\n";
 
     private static final int ROUNDS_BEFORE = 30;
 
@@ -166,5 +145,4 @@ static final String SETTINGS = "replication: {maxRecord: 64KiB, maxSiblings: 4}\
             return lease.fence();
         }
     }
-
 }

@@ -120,11 +120,18 @@ class ArchitectureTest {
     }
 
     /** So a node without a store in S3 loads none of it. */
-@Test void onlyOneClassUsesTheAwsSdk() {
-noClasses().that().haveNameNotMatching(".*\\.S3Store(\\$.*)?").should().dependOnClassesThat().resideInAPackage("software.amazon..").check(CLASSES);
-}
+    @Test
+    void onlyOneClassUsesTheAwsSdk() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.S3Store(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("software.amazon..")
+                .check(CLASSES);
+    }
 
-@Test
+    @Test
     void yamlStaysInConfig() {
         noClasses()
                 .that()
@@ -163,7 +170,7 @@ noClasses().that().haveNameNotMatching(".*\\.S3Store(\\$.*)?").should().dependOn
                                 "Checkpoints SortedBin DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "DamagedRuns Merger RunCounts RunFile RunReader RunStore ValueGarbage",
                                 "ReadPool PartCopy Snapshots ByteProgress",
-"NodeStore StoreSession StoreJobs StoredAge PartUpload PartVerification NodeRestore",
+                                "NodeStore StoreSession StoreJobs StoredAge PartUpload PartVerification NodeRestore",
                                 "Conversion ConversionReport MainEnvironment OldTree TableSizes",
                                 "Compactions LackOfRoom SpaceKeeper SpareFile",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",

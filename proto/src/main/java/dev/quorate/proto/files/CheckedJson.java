@@ -37,11 +37,11 @@ public final class CheckedJson {
             throw new IOException(file + " has " + Files.size(file) + " bytes, more than the limit of " + MOST_BYTES);
         }
         return parse(file.toString(), Files.readAllBytes(file), message);
-}
+    }
 
-/** @param file where the bytes are from, for the messages of errors */
-public static <B extends Message.Builder> B parse(String file, byte[] bytes, B message) throws IOException {
-String text = new String(bytes, StandardCharsets.UTF_8).replace("\r\n", "\n");
+    /** @param file where the bytes are from, for the messages of errors */
+    public static <B extends Message.Builder> B parse(String file, byte[] bytes, B message) throws IOException {
+        String text = new String(bytes, StandardCharsets.UTF_8).replace("\r\n", "\n");
         String json = text.startsWith("\uFEFF") ? text.substring(1) : text;
         int end = json.lastIndexOf("  \"sha256\"");
         Matcher digest = DIGEST.matcher(json.substring(Math.max(0, end)));

@@ -1,7 +1,5 @@
 package dev.quorate.core.topology;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.BucketCatalog;
@@ -20,8 +18,10 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first ring of a cluster that is restored from a snapshot. Each node computes it from the same input, so none needs a vote or an admission. Nodes of
@@ -34,23 +34,30 @@ public final class RestoredRing {
      * @param uuid of its new data directory
      * @param placement null if it keeps its labels
      */
-public record NewHome(String uuid, NodeAddresses addresses, @Nullable Member placement) {
-public NewHome(String uuid, NodeAddresses addresses) { this(uuid, addresses, null); }
-}
+    public record NewHome(
+            String uuid, NodeAddresses addresses, @Nullable Member placement) {
+        public NewHome(String uuid, NodeAddresses addresses) {
+            this(uuid, addresses, null);
+        }
+    }
 
-/**
- * What raises the fencing numbers beyond the fixed gap (rules.md B7).
- *
- * @param ageSeconds of the snapshot
- * @param above a number that they all must exceed
- */
-public record Fencing(long ageSeconds, long above) {
-public static final Fencing GAP_ALONE = new Fencing(0, 0);
+    /**
+     * What raises the fencing numbers beyond the fixed gap (rules.md B7).
+     *
+     * @param ageSeconds of the snapshot
+     * @param above a number that they all must exceed
+     */
+    public record Fencing(long ageSeconds, long above) {
+        public static final Fencing GAP_ALONE = new Fencing(0, 0);
 
-public Fencing {
-Check.argument(ageSeconds >= 0 && above >= 0, "the age %d and the fencing number %d must not be negative", ageSeconds, above);
-}
-}
+        public Fencing {
+            Check.argument(
+                    ageSeconds >= 0 && above >= 0,
+                    "the age %d and the fencing number %d must not be negative",
+                    ageSeconds,
+                    above);
+        }
+    }
 
     private RestoredRing() {}
 
@@ -60,15 +67,17 @@ Check.argument(ageSeconds >= 0 && above >= 0, "the age %d and the fencing number
     }
 
     /** The ring of a plan in the first format. */
-public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes) { return of(taken, homes, Fencing.GAP_ALONE); }
+    public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes) {
+        return of(taken, homes, Fencing.GAP_ALONE);
+    }
 
-/**
+    /**
      * @param taken the ring of the snapshot
      * @param homes of exactly the members of its table, also those without a part
      * @throws IllegalArgumentException with words for the operator
      */
     public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes, Fencing fencing) {
-List<NodeId> members = taken.table().members().stream().map(Member::id).toList();
+        List<NodeId> members = taken.table().members().stream().map(Member::id).toList();
         Check.argument(
                 members.size() == homes.size() && homes.keySet().containsAll(members),
                 "the snapshot has the members %s, and the plan %s",

@@ -1,11 +1,11 @@
 package dev.quorate.core.topology;
 
-import java.time.Duration;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.RingVersion;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
@@ -24,12 +24,12 @@ final class VersionRanges {
     static final long RESTORE_GAP = 1L << 57;
 
     /** One change of the ring for each second of a snapshot's age, which is more than a cluster makes. */
-static final long PER_SECOND_OF_AGE = 1L << 32;
+    static final long PER_SECOND_OF_AGE = 1L << 32;
 
-/** Adds a little less than another gap, so a wrong clock cannot use up the versions. */
-static final Duration LONGEST_AGE = Duration.ofDays(365);
+    /** Adds a little less than another gap, so a wrong clock cannot use up the versions. */
+    static final Duration LONGEST_AGE = Duration.ofDays(365);
 
-private VersionRanges() {}
+    private VersionRanges() {}
 
     /**
      * The lowest first version of a new bucket, which may exceed {@link Bucket#MAX_FIRST_VERSION}. Counting a step for each dropped bucket covers
@@ -72,11 +72,14 @@ private VersionRanges() {}
         // The original may have dropped any of them and created it again, which puts it above all the others.
         long next = nextFirstVersion(catalog);
         long highest = Bucket.MAX_FIRST_VERSION - (STEP * ascending.size());
-// An earlier restore of a later snapshot has the ring's changes in between.
-long gap = RESTORE_GAP + PER_SECOND_OF_AGE * Math.min(fencing.ageSeconds(), LONGEST_AGE.toSeconds());
-Check.argument(next <= highest - gap, "no versions are left above those of the snapshot's linearizable buckets, which reach %d", next);
-Check.argument(fencing.above() < highest, "--fence-above must be below %d, not %d", highest, fencing.above());
-long lowest = Math.max(next + gap, fencing.above() + 1);
+        // An earlier restore of a later snapshot has the ring's changes in between.
+        long gap = RESTORE_GAP + PER_SECOND_OF_AGE * Math.min(fencing.ageSeconds(), LONGEST_AGE.toSeconds());
+        Check.argument(
+                next <= highest - gap,
+                "no versions are left above those of the snapshot's linearizable buckets, which reach %d",
+                next);
+        Check.argument(fencing.above() < highest, "--fence-above must be below %d, not %d", highest, fencing.above());
+        long lowest = Math.max(next + gap, fencing.above() + 1);
         BucketCatalog raised = catalog;
         for (int rank = 0; rank < ascending.size(); rank++) {
             Bucket bucket = ascending.get(rank);

@@ -75,7 +75,9 @@ public final class MethodRights {
         admin("SecurityService", Need.ADMIN, "GetSecurity");
         admin("SecurityService", Need.AUDITED, "SecureCluster");
         admin("SnapshotService", Need.ADMIN, "AwaitSnapshot", "ListSnapshots");
-        admin("SnapshotService", Need.AUDITED, "BeginSnapshot", "FinishSnapshot", "RemoveSnapshot"); admin("SnapshotStoreService", Need.ADMIN, "RenewStore", "AwaitStoreJob"); admin("SnapshotStoreService", Need.AUDITED, "ReserveStore", "StartStoreJob");
+        admin("SnapshotService", Need.AUDITED, "BeginSnapshot", "FinishSnapshot", "RemoveSnapshot");
+        admin("SnapshotStoreService", Need.ADMIN, "RenewStore", "AwaitStoreJob");
+        admin("SnapshotStoreService", Need.AUDITED, "ReserveStore", "StartStoreJob");
         admin("UserService", Need.ADMIN, "ListUsers");
         admin("UserService", Need.AUDITED, "CreateUser", "PutUser", "UpdateUser", "DeleteUser");
         admin("UserService", Need.AUDITED, "AddToken", "RevokeToken");

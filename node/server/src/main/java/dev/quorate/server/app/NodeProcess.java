@@ -1,7 +1,5 @@
 package dev.quorate.server.app;
 
-import dev.quorate.server.grpc.join.JoinClient;
-import dev.quorate.server.grpc.snapshot.SnapshotStoreGrpcService;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
@@ -34,11 +32,13 @@ import dev.quorate.server.grpc.admin.RepairGrpcService;
 import dev.quorate.server.grpc.admin.RescueGrpcService;
 import dev.quorate.server.grpc.admin.RescuedWrites;
 import dev.quorate.server.grpc.admin.SecurityGrpcService;
-import dev.quorate.server.grpc.snapshot.SnapshotGrpcService;
 import dev.quorate.server.grpc.admin.UserGrpcService;
 import dev.quorate.server.grpc.calls.ExpectedCluster;
 import dev.quorate.server.grpc.join.FoundingGrpcService;
+import dev.quorate.server.grpc.join.JoinClient;
 import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.grpc.snapshot.SnapshotGrpcService;
+import dev.quorate.server.grpc.snapshot.SnapshotStoreGrpcService;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.metrics.MetricsListener;
@@ -115,7 +115,7 @@ public final class NodeProcess implements AutoCloseable {
     private final RescueFiles rescueFiles;
     private final RescuedWrites rescued;
     private final SnapshotStoreGrpcService snapshotStore;
-private final Server admin;
+    private final Server admin;
 
     // By loop.
     private final List<LoopAdapters> adapters;
@@ -165,11 +165,14 @@ private final Server admin;
                             "a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
             try {
                 RestoredDirectory.complete(settings, loop);
-PartRestore.requireNoneUnderWay(directory);
+                PartRestore.requireNoneUnderWay(directory);
                 FormerData.complete(directory);
                 FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
                 return new NodeProcess(this, loop);
-            } catch (JoinClient.PartFetchedException fetched) { loop.stop(); return run(); } catch (FormerMember former) {
+            } catch (JoinClient.PartFetchedException fetched) {
+                loop.stop();
+                return run();
+            } catch (FormerMember former) {
                 loop.stop();
                 return runWithout(former.node, former.fate, former.files);
             } catch (RefusedDisk refused) {
@@ -324,9 +327,10 @@ PartRestore.requireNoneUnderWay(directory);
                 network.onDismissal(() -> startsOverAs(true).ifPresent(dismissed::complete));
             });
 
-            this.snapshotStore = new SnapshotStoreGrpcService(cluster, settings.snapshots(), storage.snapshots(), context);
-runOnLoop(snapshotStore::start);
-List<BindableService> forAdmins = adminServices(cluster, addressBook, identity);
+            this.snapshotStore =
+                    new SnapshotStoreGrpcService(cluster, settings.snapshots(), storage.snapshots(), context);
+            runOnLoop(snapshotStore::start);
+            List<BindableService> forAdmins = adminServices(cluster, addressBook, identity);
             listen(clients, undo, index -> servers.get(index).listenForClients(health.service(index)));
             this.admin = listeners.admin(forAdmins);
             undo.push(admin::shutdownNow);
@@ -387,14 +391,16 @@ List<BindableService> forAdmins = adminServices(cluster, addressBook, identity);
                                 self, core.whole(), core.whole().clock()),
                         changes.around(new UserGrpcService(
                                 core.whole().topology(), core.whole().clock(), security::knowsAdminCertificates)),
-                        new FoundingGrpcService(cluster, core.whole().ring(), settings.storage().directory(), true),
+                        new FoundingGrpcService(
+                                cluster, core.whole().ring(), settings.storage().directory(), true),
                         changes.around(
                                 new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links, users)),
                         changes.around(SecurityGrpcService.of(self, core, first.transport, first.links)),
                         new HintGrpcService(self, core, context.defects()),
                         new SnapshotGrpcService(
                                 cluster, version(), identity::startNo, core, storage.snapshots(), context),
-                        snapshotStore, new NodeGrpcService(
+                        snapshotStore,
+                        new NodeGrpcService(
                                 version(),
                                 core,
                                 context.clock(),
@@ -600,7 +606,8 @@ List<BindableService> forAdmins = adminServices(cluster, addressBook, identity);
         // So that the last outcomes leave before the connections do.
         awaitZero(index -> servers.get(index).kv().openStreams(), GOODBYE_LIMIT);
         clients.forEach(Server::shutdown);
-        admin.shutdown(); runOnLoop(snapshotStore::stop);
+        admin.shutdown();
+        runOnLoop(snapshotStore::stop);
         rescued.close();
         awaitZero(index -> index == 0 ? core.whole().membership().goodbyesUnderWay() : 0, GOODBYE_LIMIT);
         // The last writes may not have left for their spare owners yet.

@@ -3,21 +3,18 @@ package dev.quorate.server.app;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.Security;
-import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.server.config.ConfigException;
 import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.grpc.snapshot.RestoreFiles;
 import dev.quorate.server.grpc.snapshot.RestoreFiles.ListedPart;
 import dev.quorate.server.grpc.snapshot.RestoreFiles.PlannedCluster;
-import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.snapshot.PartCheck;
 import dev.quorate.server.storage.snapshot.PartFolder;
 import dev.quorate.server.storage.snapshot.PartRestore;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
-import dev.quorate.server.system.JoinedFile;
-import dev.quorate.server.system.SalvageFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +97,12 @@ final class RestoreCommand extends CommandBase {
         if (part != null) {
             verify(part);
         }
-        RestoredDirectory.fill(directory, cluster, part, salvage, new ByteProgress("restored", part == null ? 0 : part.files().bytes(), stderr()));
+        RestoredDirectory.fill(
+                directory,
+                cluster,
+                part,
+                salvage,
+                new ByteProgress("restored", part == null ? 0 : part.files().bytes(), stderr()));
         stdout().println("restored " + node + " of cluster " + cluster.clusterId() + " in " + directory
                 + (part == null ? ", without data" : ", from snapshot " + plan.snapshotName()));
         stderr().println("next: " + startCommand(cluster, directory));

@@ -4,7 +4,6 @@ import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.grpc.snapshot.PlannedPart;
-import dev.quorate.server.grpc.snapshot.RestoreFiles.ListedPart;
 import dev.quorate.server.grpc.snapshot.RestoreFiles;
 import dev.quorate.server.metrics.MetricsListener;
 import dev.quorate.server.storage.snapshot.PartRestore;
@@ -19,37 +18,54 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+
 /** Makes the data directory of a restored member from a verified part, for {@code kvnode restore} and for a node that has fetched its part itself. */
 final class RestoredDirectory {
-private RestoredDirectory() {}
+    private RestoredDirectory() {}
 
-/** @param part null for a member that starts empty */
-static void fill(Path directory, ClusterSettings cluster, RestoreFiles.@Nullable ListedPart part, boolean salvage, LongConsumer progress) throws IOException {
-// A run that was salvaged must not pass for the sound one of a later attempt.
-String files = part == null || salvage ? "" : part.snapshotId() + " " + part.node();
-try (PartRestore restore = PartRestore.begin(directory, files)) {
-if (part != null) { restore.bring(part.folder(), part.files(), salvage, progress); }
-restore.store(RestoredRing.changes(cluster.ring()), cluster.ring().level());
-String disk = Objects.requireNonNull(cluster.ring().node(cluster.node())).uuid();
-JoinedFile.writeUuid(directory, disk);
-JoinedFile.SETTINGS.write(directory, cluster.encode());
-IdentityFile.create(directory, cluster.clusterId(), cluster.node(), disk, part == null ? 0 : part.startNumber());
-if (salvage && part != null) { new SalvageFile(directory).create(); }
-restore.complete();
-}
-}
+    /** @param part null for a member that starts empty */
+    static void fill(
+            Path directory,
+            ClusterSettings cluster,
+            RestoreFiles.@Nullable ListedPart part,
+            boolean salvage,
+            LongConsumer progress)
+            throws IOException {
+        // A run that was salvaged must not pass for the sound one of a later attempt.
+        String files = part == null || salvage ? "" : part.snapshotId() + " " + part.node();
+        try (PartRestore restore = PartRestore.begin(directory, files)) {
+            if (part != null) {
+                restore.bring(part.folder(), part.files(), salvage, progress);
+            }
+            restore.store(RestoredRing.changes(cluster.ring()), cluster.ring().level());
+            String disk =
+                    Objects.requireNonNull(cluster.ring().node(cluster.node())).uuid();
+            JoinedFile.writeUuid(directory, disk);
+            JoinedFile.SETTINGS.write(directory, cluster.encode());
+            IdentityFile.create(
+                    directory, cluster.clusterId(), cluster.node(), disk, part == null ? 0 : part.startNumber());
+            if (salvage && part != null) {
+                new SalvageFile(directory).create();
+            }
+            restore.complete();
+        }
+    }
 
-/** Completes a restore from the store whose part is fetched, if there is one. Call at each start, before the storage is opened. */
-@SuppressWarnings("try")
-static void complete(NodeSettings settings, NettyEventLoop loop) throws IOException, IdentityException {
-Path directory = settings.storage().directory();
-PlannedPart part = PlannedPart.storedIn(directory).orElse(null);
-if (part != null && PartRestore.isUnderWay(directory)) {
-// Large tables take a while, in which a liveness probe must pass.
-try (MetricsListener probes = settings.metricsListen().isEmpty() ? null : new MetricsListener(settings.metricsListen().get().resolveToListen(), loop)) {
-fill(directory, part.cluster(), part.fetched(), false, bytes -> {});
-}
-}
-if (part != null && Files.exists(directory.resolve(IdentityFile.NAME))) { part.end(); }
-}
+    /** Completes a restore from the store whose part is fetched, if there is one. Call at each start, before the storage is opened. */
+    @SuppressWarnings("try")
+    static void complete(NodeSettings settings, NettyEventLoop loop) throws IOException, IdentityException {
+        Path directory = settings.storage().directory();
+        PlannedPart part = PlannedPart.storedIn(directory).orElse(null);
+        if (part != null && PartRestore.isUnderWay(directory)) {
+            // Large tables take a while, in which a liveness probe must pass.
+            try (MetricsListener probes = settings.metricsListen().isEmpty()
+                    ? null
+                    : new MetricsListener(settings.metricsListen().get().resolveToListen(), loop)) {
+                fill(directory, part.cluster(), part.fetched(), false, bytes -> {});
+            }
+        }
+        if (part != null && Files.exists(directory.resolve(IdentityFile.NAME))) {
+            part.end();
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.server.config;
 
-import dev.quorate.server.store.StoreSettings;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
@@ -14,6 +13,7 @@ import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.storage.StorageConfig;
+import dev.quorate.server.store.StoreSettings;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -182,8 +182,9 @@ public final class ConfigFile {
         int loops = root.integerOrAuto("loops", LoopCount.MOST);
         Duration warmUp = root.duration("warmUp", Duration.ofSeconds(30), Duration.ZERO, Duration.ofMinutes(5));
         YamlSection store = root.section("snapshots");
-Optional<StoreSettings> snapshots = StoreSection.read(store, directory, key -> secret(store, key, "", StoreSection::credential));
-root.end();
+        Optional<StoreSettings> snapshots =
+                StoreSection.read(store, directory, key -> secret(store, key, "", StoreSection::credential));
+        root.end();
         return new NodeSettings(
                 origin,
                 listen,
@@ -203,7 +204,9 @@ root.end();
                 level,
                 slow,
                 auditFile,
-                tls, snapshots, insecure);
+                tls,
+                snapshots,
+                insecure);
     }
 
     private NodeSettings.Founding founding(YamlSection root) {

@@ -1,6 +1,5 @@
 package dev.quorate.server.config;
 
-import dev.quorate.server.store.StoreSettings;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.replica.ReplicationConfig;
@@ -8,6 +7,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.storage.StorageConfig;
+import dev.quorate.server.store.StoreSettings;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.math.BigDecimal;
 import java.security.SecureRandom;
@@ -207,7 +207,8 @@ public final class ConfigText {
         line("logging: {level: " + YamlSection.writtenAs(settings.logLevel()) + ", slow: "
                 + Quantities.write(settings.logSlow())
                 + settings.auditFile().map(file -> ", audit: " + quoted(file)).orElse("") + "}");
-        settings.tls().ifPresent(this::tls); settings.snapshots().ifPresent(this::snapshots);
+        settings.tls().ifPresent(this::tls);
+        settings.snapshots().ifPresent(this::snapshots);
         line("insecure: " + settings.insecure());
         return yaml.toString();
     }
@@ -294,20 +295,20 @@ public final class ConfigText {
     }
 
     private void snapshots(StoreSettings store) {
-line("snapshots:");
-line("  store: " + quoted(store.location()));
-store.endpoint().ifPresent(endpoint -> line("  endpoint: " + quoted(endpoint)));
-store.region().ifPresent(region -> line("  region: " + quoted(region)));
-if (store.accessKey().isPresent()) {
-line("  accessKeyId: \"" + SECRET + "\"");
-line("  secretAccessKey: \"" + SECRET + "\"");
-}
-line("  bytesPerSecond: " + Quantities.writeSize(store.bytesPerSecond()));
-line("  restoreBytesPerSecond: " + Quantities.writeSize(store.restoreBytesPerSecond()));
-line("  timeout: " + Quantities.write(store.timeout()));
-}
+        line("snapshots:");
+        line("  store: " + quoted(store.location()));
+        store.endpoint().ifPresent(endpoint -> line("  endpoint: " + quoted(endpoint)));
+        store.region().ifPresent(region -> line("  region: " + quoted(region)));
+        if (store.accessKey().isPresent()) {
+            line("  accessKeyId: \"" + SECRET + "\"");
+            line("  secretAccessKey: \"" + SECRET + "\"");
+        }
+        line("  bytesPerSecond: " + Quantities.writeSize(store.bytesPerSecond()));
+        line("  restoreBytesPerSecond: " + Quantities.writeSize(store.restoreBytesPerSecond()));
+        line("  timeout: " + Quantities.write(store.timeout()));
+    }
 
-private void storage(StorageConfig storage) {
+    private void storage(StorageConfig storage) {
         line("storage:");
         line("  dir: " + quoted(storage.directory()));
         line("  memoryTable: " + Quantities.writeSize(storage.memoryTableBytes()));

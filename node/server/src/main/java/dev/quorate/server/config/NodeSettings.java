@@ -1,6 +1,5 @@
 package dev.quorate.server.config;
 
-import dev.quorate.server.store.StoreSettings;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
@@ -12,6 +11,7 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.storage.StorageConfig;
+import dev.quorate.server.store.StoreSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +48,8 @@ public record NodeSettings(
         LogLevel logLevel,
         Duration logSlow,
         Optional<Path> auditFile,
-        Optional<TlsSettings> tls, Optional<StoreSettings> snapshots,
+        Optional<TlsSettings> tls,
+        Optional<StoreSettings> snapshots,
         boolean insecure) {
     /** How the node came to be a member of its cluster. */
     public sealed interface Origin {
@@ -265,6 +266,8 @@ public record NodeSettings(
                 logLevel,
                 logSlow,
                 auditFile,
-                tls, snapshots, insecure);
+                tls,
+                snapshots,
+                insecure);
     }
 }

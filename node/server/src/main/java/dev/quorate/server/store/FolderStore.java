@@ -3,8 +3,11 @@ package dev.quorate.server.store;
 import dev.quorate.server.log.DiskLogFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -18,131 +21,191 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.nio.channels.Channels;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryIteratorException;
 
 /** A store in a folder that all nodes have mounted. It follows no symbolic link below that folder. */
 final class FolderStore implements ObjectStore {
-private static final String PIECE = ".piece";
-private static final long STEP_BYTES = 1 << 20;
+    private static final String PIECE = ".piece";
+    private static final long STEP_BYTES = 1 << 20;
 
-/** Bounds the dirty pages, which would delay the syncs of a log on the same disk. */
-private static final long SYNC_BYTES = 64 << 20;
+    /** Bounds the dirty pages, which would delay the syncs of a log on the same disk. */
+    private static final long SYNC_BYTES = 64 << 20;
 
-private interface FileFiller { void fill(FileChannel channel) throws IOException; }
+    private interface FileFiller {
+        void fill(FileChannel channel) throws IOException;
+    }
 
-private final Path root;
+    private final Path root;
 
-FolderStore(Path root) { this.root = root; }
+    FolderStore(Path root) {
+        this.root = root;
+    }
 
-private Path resolve(String key) throws StoreException {
-// Creating it would hide a missing mount, and fill the machine's own disk.
-if (!Files.isDirectory(root)) {
-throw StoreException.unavailable("the store " + root + " is not a folder that the node can reach", "mount or create it, or correct snapshots.store");
-}
-Path path = root;
-for (Path name : Path.of(key)) {
-path = path.resolve(name);
-if (!key.isEmpty() && Files.isSymbolicLink(path)) {
-throw StoreException.damaged(path + " is a symbolic link, which could lead out of the store", "replace it with the file or folder itself");
-}
-}
-return path;
-}
+    private Path resolve(String key) throws StoreException {
+        // Creating it would hide a missing mount, and fill the machine's own disk.
+        if (!Files.isDirectory(root)) {
+            throw StoreException.unavailable(
+                    "the store " + root + " is not a folder that the node can reach",
+                    "mount or create it, or correct snapshots.store");
+        }
+        Path path = root;
+        for (Path name : Path.of(key)) {
+            path = path.resolve(name);
+            if (!key.isEmpty() && Files.isSymbolicLink(path)) {
+                throw StoreException.damaged(
+                        path + " is a symbolic link, which could lead out of the store",
+                        "replace it with the file or folder itself");
+            }
+        }
+        return path;
+    }
 
-@Override public FolderContents list(String folder) throws StoreException {
-FolderContents contents = new FolderContents();
-try (DirectoryStream<Path> entries = Files.newDirectoryStream(resolve(folder))) {
-for (Path entry : entries) { note(entry, contents); }
-} catch (NoSuchFileException absent) { return contents;
-} catch (IOException | DirectoryIteratorException failure) { throw translated("list", failure); }
-return contents;
-}
+    @Override
+    public FolderContents list(String folder) throws StoreException {
+        FolderContents contents = new FolderContents();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(resolve(folder))) {
+            for (Path entry : entries) {
+                note(entry, contents);
+            }
+        } catch (NoSuchFileException absent) {
+            return contents;
+        } catch (IOException | DirectoryIteratorException failure) {
+            throw translated("list", failure);
+        }
+        return contents;
+    }
 
-private static void note(Path entry, FolderContents contents) throws IOException {
-BasicFileAttributes attributes;
-try { attributes = Files.readAttributes(entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-} catch (NoSuchFileException removedMeanwhile) { return; }
-String name = String.valueOf(entry.getFileName());
-if (attributes.isDirectory()) { contents.folders().add(name); } else if (attributes.isRegularFile()) { contents.files().put(name, attributes.size()); }
-}
+    private static void note(Path entry, FolderContents contents) throws IOException {
+        BasicFileAttributes attributes;
+        try {
+            attributes = Files.readAttributes(entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        } catch (NoSuchFileException removedMeanwhile) {
+            return;
+        }
+        String name = String.valueOf(entry.getFileName());
+        if (attributes.isDirectory()) {
+            contents.folders().add(name);
+        } else if (attributes.isRegularFile()) {
+            contents.files().put(name, attributes.size());
+        }
+    }
 
-@Override public void put(String key, byte[] content) throws StoreException { write(key, channel -> Channels.newOutputStream(channel).write(content)); }
+    @Override
+    public void put(String key, byte[] content) throws StoreException {
+        write(key, channel -> Channels.newOutputStream(channel).write(content));
+    }
 
-@Override public void put(String key, Path file, SendGate gate) throws IOException {
-try (FileChannel from = FileChannel.open(file)) {
-write(key, to -> {
-long synced = 0;
-for (long position = 0; position < from.size(); ) {
-long bytes = Math.min(STEP_BYTES, from.size() - position);
-gate.pass(bytes);
-position += from.transferTo(position, bytes, to);
-if (position - synced >= SYNC_BYTES) { to.force(false); synced = position; }
-}
-});
-}
-}
+    @Override
+    public void put(String key, Path file, SendGate gate) throws IOException {
+        try (FileChannel from = FileChannel.open(file)) {
+            write(key, to -> {
+                long synced = 0;
+                for (long position = 0; position < from.size(); ) {
+                    long bytes = Math.min(STEP_BYTES, from.size() - position);
+                    gate.pass(bytes);
+                    position += from.transferTo(position, bytes, to);
+                    if (position - synced >= SYNC_BYTES) {
+                        to.force(false);
+                        synced = position;
+                    }
+                }
+            });
+        }
+    }
 
-private void write(String key, FileFiller content) throws StoreException {
-Path file = resolve(key);
-Path folder = Objects.requireNonNull(file.getParent());
-Path piece = folder.resolve(UUID.randomUUID() + PIECE);
-try {
-create(folder);
-try {
-try (FileChannel channel = FileChannel.open(piece, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode("rw-rw----"))) {
-content.fill(channel);
-channel.force(true);
-}
-Files.move(piece, file, StandardCopyOption.ATOMIC_MOVE);
-} finally { Files.deleteIfExists(piece); }
-DiskLogFiles.syncDirectory(folder);
-} catch (IOException failure) { throw translated("write to", failure); }
-}
+    private void write(String key, FileFiller content) throws StoreException {
+        Path file = resolve(key);
+        Path folder = Objects.requireNonNull(file.getParent());
+        Path piece = folder.resolve(UUID.randomUUID() + PIECE);
+        try {
+            create(folder);
+            try {
+                try (FileChannel channel = FileChannel.open(
+                        piece, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode("rw-rw----"))) {
+                    content.fill(channel);
+                    channel.force(true);
+                }
+                Files.move(piece, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(piece);
+            }
+            DiskLogFiles.syncDirectory(folder);
+        } catch (IOException failure) {
+            throw translated("write to", failure);
+        }
+    }
 
-private void create(Path folder) throws IOException {
-if (!folder.equals(root) && !Files.isDirectory(folder)) {
-Path parent = Objects.requireNonNull(folder.getParent());
-create(parent);
-Files.createDirectories(folder, mode("rwxrwx---"));
-DiskLogFiles.syncDirectory(parent);
-}
-}
+    private void create(Path folder) throws IOException {
+        if (!folder.equals(root) && !Files.isDirectory(folder)) {
+            Path parent = Objects.requireNonNull(folder.getParent());
+            create(parent);
+            Files.createDirectories(folder, mode("rwxrwx---"));
+            DiskLogFiles.syncDirectory(parent);
+        }
+    }
 
-private static FileAttribute<?> mode(String permissions) { return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)); }
+    private static FileAttribute<?> mode(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    }
 
-@Override public InputStream open(String key, long offset) throws StoreException {
-Path file = resolve(key);
-try { return Channels.newInputStream(FileChannel.open(file).position(offset));
-} catch (NoSuchFileException absent) { throw StoreException.missing(file + " is missing");
-} catch (IOException failure) { throw translated("read", failure); }
-}
+    @Override
+    public InputStream open(String key, long offset) throws StoreException {
+        Path file = resolve(key);
+        try {
+            return Channels.newInputStream(FileChannel.open(file).position(offset));
+        } catch (NoSuchFileException absent) {
+            throw StoreException.missing(file + " is missing");
+        } catch (IOException failure) {
+            throw translated("read", failure);
+        }
+    }
 
-@Override public void delete(String key) throws StoreException {
-Path file = resolve(key);
-try {
-// A marker must be gone for good before the files of its snapshot go.
-if (Files.deleteIfExists(file)) { DiskLogFiles.syncDirectory(Objects.requireNonNull(file.getParent())); }
-} catch (DirectoryNotEmptyException foreignFiles) {
-// They are not ours to delete.
-} catch (IOException failure) { throw translated("delete in", failure); }
-}
+    @Override
+    public void delete(String key) throws StoreException {
+        Path file = resolve(key);
+        try {
+            // A marker must be gone for good before the files of its snapshot go.
+            if (Files.deleteIfExists(file)) {
+                DiskLogFiles.syncDirectory(Objects.requireNonNull(file.getParent()));
+            }
+        } catch (DirectoryNotEmptyException foreignFiles) {
+            // They are not ours to delete.
+        } catch (IOException failure) {
+            throw translated("delete in", failure);
+        }
+    }
 
-@Override public void deleteFolder(String folder) throws StoreException { delete(folder); }
+    @Override
+    public void deleteFolder(String folder) throws StoreException {
+        delete(folder);
+    }
 
-@Override public void removePieces(String folder) throws StoreException {
-FolderContents contents = list(folder);
-for (String file : contents.files().keySet()) { if (file.endsWith(PIECE)) { delete(folder + "/" + file); } }
-for (String below : contents.folders()) { removePieces(folder + "/" + below); }
-}
+    @Override
+    public void removePieces(String folder) throws StoreException {
+        FolderContents contents = list(folder);
+        for (String file : contents.files().keySet()) {
+            if (file.endsWith(PIECE)) {
+                delete(folder + "/" + file);
+            }
+        }
+        for (String below : contents.folders()) {
+            removePieces(folder + "/" + below);
+        }
+    }
 
-private StoreException translated(String verb, Exception failure) {
-if (failure instanceof StoreException known) { return known; }
-String words = failure instanceof AccessDeniedException ? "permission denied for " + failure.getMessage() : failure.getClass().getSimpleName() + ": " + failure.getMessage();
-return StoreException.unavailable("it cannot " + verb + " the store " + root + ": " + words,
-words.contains("No space") || words.contains("quota") ? StoreSession.WHEN_FULL : "check that the folder is mounted, has room, and may be used by the node's user");
-}
+    private StoreException translated(String verb, Exception failure) {
+        if (failure instanceof StoreException known) {
+            return known;
+        }
+        String words = failure instanceof AccessDeniedException
+                ? "permission denied for " + failure.getMessage()
+                : failure.getClass().getSimpleName() + ": " + failure.getMessage();
+        return StoreException.unavailable(
+                "it cannot " + verb + " the store " + root + ": " + words,
+                words.contains("No space") || words.contains("quota")
+                        ? StoreSession.WHEN_FULL
+                        : "check that the folder is mounted, has room, and may be used by the node's user");
+    }
 
-@Override public void close() {}
+    @Override
+    public void close() {}
 }

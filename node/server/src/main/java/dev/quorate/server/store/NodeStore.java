@@ -8,68 +8,87 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+
 /** A node's way to its store, with the rate and the counts that all its jobs share. It connects at the first use. Any thread may call. */
 public final class NodeStore implements AutoCloseable {
-/** A transfer may make up for so much time in which it was below its rate. */
-private static final long CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A transfer may make up for so much time in which it was below its rate. */
+    private static final long CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-final AtomicLong sentBytes = new AtomicLong();
-final AtomicLong readBytes = new AtomicLong();
-final StoreRetries retries;
+    final AtomicLong sentBytes = new AtomicLong();
+    final AtomicLong readBytes = new AtomicLong();
+    final StoreRetries retries;
 
-private final AtomicLong repeated = new AtomicLong();
-private final AtomicLong paidUntilNanos = new AtomicLong(System.nanoTime());
-private final Optional<StoreSettings> settings;
-private final long bytesPerSecond;
-private volatile @Nullable ObjectStore connected;
+    private final AtomicLong repeated = new AtomicLong();
+    private final AtomicLong paidUntilNanos = new AtomicLong(System.nanoTime());
+    private final Optional<StoreSettings> settings;
+    private final long bytesPerSecond;
+    private volatile @Nullable ObjectStore connected;
 
-/** @param rate selects one of the settings */
-public NodeStore(Optional<StoreSettings> settings, ToLongFunction<StoreSettings> rate) {
-this.settings = settings;
-this.bytesPerSecond = settings.map(rate::applyAsLong).orElse(Long.MAX_VALUE);
-// With the default timeout, the pauses add up to 15 seconds.
-this.retries = new StoreRetries(timeout().dividedBy(60), repeated::incrementAndGet);
-}
+    /** @param rate selects one of the settings */
+    public NodeStore(Optional<StoreSettings> settings, ToLongFunction<StoreSettings> rate) {
+        this.settings = settings;
+        this.bytesPerSecond = settings.map(rate::applyAsLong).orElse(Long.MAX_VALUE);
+        // With the default timeout, the pauses add up to 15 seconds.
+        this.retries = new StoreRetries(timeout().dividedBy(60), repeated::incrementAndGet);
+    }
 
-public void publish(Metrics metrics) {
-metrics.gauge("snapshot_store_configured", "1 if snapshots.store is set", () -> isConfigured() ? 1 : 0);
-metrics.total("snapshot_store_sent_bytes_total", "Bytes sent to the snapshot store", sentBytes::get);
-metrics.total("snapshot_store_read_bytes_total", "Bytes read from the snapshot store", readBytes::get);
-metrics.total("snapshot_store_retries_total", "Requests to the snapshot store that were repeated", repeated::get);
-}
+    public void publish(Metrics metrics) {
+        metrics.gauge("snapshot_store_configured", "1 if snapshots.store is set", () -> isConfigured() ? 1 : 0);
+        metrics.total("snapshot_store_sent_bytes_total", "Bytes sent to the snapshot store", sentBytes::get);
+        metrics.total("snapshot_store_read_bytes_total", "Bytes read from the snapshot store", readBytes::get);
+        metrics.total(
+                "snapshot_store_retries_total", "Requests to the snapshot store that were repeated", repeated::get);
+    }
 
-public boolean isConfigured() { return settings.isPresent(); }
+    public boolean isConfigured() {
+        return settings.isPresent();
+    }
 
-/** Does not block. */
-public StoreSession session() { return new StoreSession(this); }
+    /** Does not block. */
+    public StoreSession session() {
+        return new StoreSession(this);
+    }
 
-String location() { return settings.map(StoreSettings::location).orElse(""); }
+    String location() {
+        return settings.map(StoreSettings::location).orElse("");
+    }
 
-Duration timeout() { return settings.map(StoreSettings::timeout).orElse(Duration.ofMinutes(1)); }
+    Duration timeout() {
+        return settings.map(StoreSettings::timeout).orElse(Duration.ofMinutes(1));
+    }
 
-synchronized ObjectStore objects() throws StoreException {
-ObjectStore store = connected;
-if (store == null) {
-StoreSettings given = settings.orElseThrow(() -> StoreException.unavailable("it has no snapshot store", "set snapshots.store in the configuration of each node, and restart it"));
-store = given.isS3() ? S3Store.connect(given, retries) : new FolderStore(Path.of(given.location()));
-connected = store;
-}
-return store;
-}
+    synchronized ObjectStore objects() throws StoreException {
+        ObjectStore store = connected;
+        if (store == null) {
+            StoreSettings given = settings.orElseThrow(() -> StoreException.unavailable(
+                    "it has no snapshot store",
+                    "set snapshots.store in the configuration of each node, and restart it"));
+            store = given.isS3() ? S3Store.connect(given, retries) : new FolderStore(Path.of(given.location()));
+            connected = store;
+        }
+        return store;
+    }
 
-/** Returns the {@link System#nanoTime} from which the rate allows these bytes. */
-long book(long bytes) {
-long earliestNanos = System.nanoTime() - CREDIT_NANOS;
-return paidUntilNanos.updateAndGet(paid -> (paid - earliestNanos > 0 ? paid : earliestNanos) + nanosFor(bytes));
-}
+    /** Returns the {@link System#nanoTime} from which the rate allows these bytes. */
+    long book(long bytes) {
+        long earliestNanos = System.nanoTime() - CREDIT_NANOS;
+        return paidUntilNanos.updateAndGet(paid -> (paid - earliestNanos > 0 ? paid : earliestNanos) + nanosFor(bytes));
+    }
 
-/** For bytes that were booked and not transferred. */
-void refund(long bytes) { paidUntilNanos.addAndGet(-nanosFor(bytes)); }
+    /** For bytes that were booked and not transferred. */
+    void refund(long bytes) {
+        paidUntilNanos.addAndGet(-nanosFor(bytes));
+    }
 
-private long nanosFor(long bytes) { return (long) (1e9 * bytes / bytesPerSecond); }
+    private long nanosFor(long bytes) {
+        return (long) (1e9 * bytes / bytesPerSecond);
+    }
 
-@Override public void close() {
-ObjectStore store = connected;
-if (store != null) { store.close(); }
-}
+    @Override
+    public void close() {
+        ObjectStore store = connected;
+        if (store != null) {
+            store.close();
+        }
+    }
 }

@@ -3,32 +3,36 @@ package dev.quorate.server.store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+
 /**
  * Files by keys such as {@code a/b/c}, which {@link StoreSession} has checked. A file becomes visible whole or not at all. The methods block, any thread may
  * call them, and they report the failures of the store as {@link StoreException}.
  */
 interface ObjectStore extends AutoCloseable {
-/** Hears of bytes before they are sent. It may wait, or throw to end the transfer. */
-interface SendGate { void pass(long bytes) throws StoreException; }
+    /** Hears of bytes before they are sent. It may wait, or throw to end the transfer. */
+    interface SendGate {
+        void pass(long bytes) throws StoreException;
+    }
 
-/** What lies directly in a folder, of which the top one is "". A folder that does not exist is empty. */
-FolderContents list(String folder) throws StoreException;
+    /** What lies directly in a folder, of which the top one is "". A folder that does not exist is empty. */
+    FolderContents list(String folder) throws StoreException;
 
-void put(String key, byte[] content) throws StoreException;
+    void put(String key, byte[] content) throws StoreException;
 
-void put(String key, Path file, SendGate gate) throws IOException;
+    void put(String key, Path file, SendGate gate) throws IOException;
 
-/** The stream fails if it ends early. */
-InputStream open(String key, long offset) throws StoreException;
+    /** The stream fails if it ends early. */
+    InputStream open(String key, long offset) throws StoreException;
 
-/** A missing file is no error. */
-void delete(String key) throws StoreException;
+    /** A missing file is no error. */
+    void delete(String key) throws StoreException;
 
-/** Does nothing to a folder that still has files. */
-void deleteFolder(String folder) throws StoreException;
+    /** Does nothing to a folder that still has files. */
+    void deleteFolder(String folder) throws StoreException;
 
-/** Removes what interrupted puts have left anywhere below the folder. */
-void removePieces(String folder) throws StoreException;
+    /** Removes what interrupted puts have left anywhere below the folder. */
+    void removePieces(String folder) throws StoreException;
 
-@Override void close();
+    @Override
+    void close();
 }

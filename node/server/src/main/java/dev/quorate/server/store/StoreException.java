@@ -1,46 +1,72 @@
 package dev.quorate.server.store;
 
 import java.io.IOException;
+
 /** Work on the store has failed. Its words are for the operator, and have no secret. */
 public final class StoreException extends IOException {
-private static final long serialVersionUID = 1L;
+    private static final long serialVersionUID = 1L;
 
-/** Only {@code MISSING} and {@code DAMAGED} say anything about a snapshot. */
-public enum StoreFault { UNAVAILABLE, MISSING, DAMAGED, REFUSED }
+    /** Only {@code MISSING} and {@code DAMAGED} say anything about a snapshot. */
+    public enum StoreFault {
+        UNAVAILABLE,
+        MISSING,
+        DAMAGED,
+        REFUSED
+    }
 
-private final StoreFault fault;
-private final String finding;
-private final String nextStep;
+    private final StoreFault fault;
+    private final String finding;
+    private final String nextStep;
 
-private StoreException(StoreFault fault, String finding, String nextStep) {
-super(finding + ". Next: " + nextStep);
-this.fault = fault; this.finding = finding; this.nextStep = nextStep;
-}
+    private StoreException(StoreFault fault, String finding, String nextStep) {
+        super(finding + ". Next: " + nextStep);
+        this.fault = fault;
+        this.finding = finding;
+        this.nextStep = nextStep;
+    }
 
-public static StoreException unavailable(String finding, String nextStep) { return new StoreException(StoreFault.UNAVAILABLE, finding, nextStep); }
+    public static StoreException unavailable(String finding, String nextStep) {
+        return new StoreException(StoreFault.UNAVAILABLE, finding, nextStep);
+    }
 
-public static StoreException missing(String finding) { return new StoreException(StoreFault.MISSING, finding, "see what the store has: kvctl snapshot ls --stored"); }
+    public static StoreException missing(String finding) {
+        return new StoreException(StoreFault.MISSING, finding, "see what the store has: kvctl snapshot ls --stored");
+    }
 
-public static StoreException damaged(String finding, String nextStep) { return new StoreException(StoreFault.DAMAGED, finding, nextStep); }
+    public static StoreException damaged(String finding, String nextStep) {
+        return new StoreException(StoreFault.DAMAGED, finding, nextStep);
+    }
 
-public static StoreException refused(String finding, String nextStep) { return new StoreException(StoreFault.REFUSED, finding, nextStep); }
+    public static StoreException refused(String finding, String nextStep) {
+        return new StoreException(StoreFault.REFUSED, finding, nextStep);
+    }
 
-/** Any other failure is one of the node itself. */
-public static StoreException of(Throwable failure) {
-if (failure instanceof StoreException known) { return known; }
-StoreException wrapped = failure instanceof IllegalArgumentException
-? refused(String.valueOf(failure.getMessage()), "correct the request")
-: unavailable(failure.toString(), "check the node's own disk and its log");
-wrapped.initCause(failure);
-return wrapped;
-}
+    /** Any other failure is one of the node itself. */
+    public static StoreException of(Throwable failure) {
+        if (failure instanceof StoreException known) {
+            return known;
+        }
+        StoreException wrapped = failure instanceof IllegalArgumentException
+                ? refused(String.valueOf(failure.getMessage()), "correct the request")
+                : unavailable(failure.toString(), "check the node's own disk and its log");
+        wrapped.initCause(failure);
+        return wrapped;
+    }
 
-public StoreFault fault() { return fault; }
+    public StoreFault fault() {
+        return fault;
+    }
 
-/** Whether the store has answered that a file is absent or wrong. */
-public boolean isLoss() { return fault == StoreFault.MISSING || fault == StoreFault.DAMAGED; }
+    /** Whether the store has answered that a file is absent or wrong. */
+    public boolean isLoss() {
+        return fault == StoreFault.MISSING || fault == StoreFault.DAMAGED;
+    }
 
-public String finding() { return finding; }
+    public String finding() {
+        return finding;
+    }
 
-public String nextStep() { return nextStep; }
+    public String nextStep() {
+        return nextStep;
+    }
 }

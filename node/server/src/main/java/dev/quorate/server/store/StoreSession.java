@@ -21,172 +21,247 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+
 /**
  * One job's use of the store. It keeps all keys within the store, holds the node's rate, counts the progress, and ends the job at its next step when it is
  * cancelled. Any thread may call.
  */
 public final class StoreSession {
-static final String WHEN_FULL = "the store is full: enlarge it, or free space with 'kvctl snapshot rm --stored', beginning with incomplete snapshots";
-static final String WHEN_SLOW = "check the store and the network to it, or raise snapshots.timeout";
+    static final String WHEN_FULL =
+            "the store is full: enlarge it, or free space with 'kvctl snapshot rm --stored', beginning with incomplete snapshots";
+    static final String WHEN_SLOW = "check the store and the network to it, or raise snapshots.timeout";
 
-private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
-private static final int FILES_AT_ONCE = 4;
-private static final int BUFFER_BYTES = 256 << 10;
-private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
+    private static final int FILES_AT_ONCE = 4;
+    private static final int BUFFER_BYTES = 256 << 10;
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-/** The work on one of several files. */
-public interface FileTask<T> { void run(T item) throws IOException; }
+    /** The work on one of several files. */
+    public interface FileTask<T> {
+        void run(T item) throws IOException;
+    }
 
-/** Receives the next bytes of a file, from the start of the buffer. */
-public interface ChunkSink { void accept(byte[] buffer, int length) throws IOException; }
+    /** Receives the next bytes of a file, from the start of the buffer. */
+    public interface ChunkSink {
+        void accept(byte[] buffer, int length) throws IOException;
+    }
 
-private final NodeStore store;
-private final AtomicLong doneBytes = new AtomicLong();
-private final AtomicLong totalBytes = new AtomicLong();
-private final AtomicReference<@Nullable StoreException> ended = new AtomicReference<>();
-private volatile boolean transferring;
-private volatile long activeAtNanos = System.nanoTime();
+    private final NodeStore store;
+    private final AtomicLong doneBytes = new AtomicLong();
+    private final AtomicLong totalBytes = new AtomicLong();
+    private final AtomicReference<@Nullable StoreException> ended = new AtomicReference<>();
+    private volatile boolean transferring;
+    private volatile long activeAtNanos = System.nanoTime();
 
-StoreSession(NodeStore store) { this.store = store; }
+    StoreSession(NodeStore store) {
+        this.store = store;
+    }
 
-/** Of a file or folder, for people. */
-public String address(String key) { return key.isEmpty() ? store.location() : store.location() + "/" + key; }
+    /** Of a file or folder, for people. */
+    public String address(String key) {
+        return key.isEmpty() ? store.location() : store.location() + "/" + key;
+    }
 
-/** Leaves out the names that no node writes. */
-public FolderContents list(String folder) throws StoreException {
-FolderContents contents = objects().list(folder.isEmpty() ? folder : plain(folder));
-contents.folders().removeIf(NAME.asMatchPredicate().negate());
-contents.files().keySet().removeIf(NAME.asMatchPredicate().negate());
-return contents;
-}
+    /** Leaves out the names that no node writes. */
+    public FolderContents list(String folder) throws StoreException {
+        FolderContents contents = objects().list(folder.isEmpty() ? folder : plain(folder));
+        contents.folders().removeIf(NAME.asMatchPredicate().negate());
+        contents.files().keySet().removeIf(NAME.asMatchPredicate().negate());
+        return contents;
+    }
 
-public void write(String key, byte[] content) throws StoreException {
-objects().put(plain(key), content);
-store.sentBytes.addAndGet(content.length);
-}
+    public void write(String key, byte[] content) throws StoreException {
+        objects().put(plain(key), content);
+        store.sentBytes.addAndGet(content.length);
+    }
 
-public void send(String key, Path file) throws IOException {
-objects().put(plain(key), file, bytes -> { pace(bytes); store.sentBytes.addAndGet(bytes); });
-}
+    public void send(String key, Path file) throws IOException {
+        objects().put(plain(key), file, bytes -> {
+            pace(bytes);
+            store.sentBytes.addAndGet(bytes);
+        });
+    }
 
-/** A small file, which counts towards neither the rate nor the progress. */
-public byte[] read(String key, int mostBytes) throws IOException {
-ByteArrayOutputStream content = new ByteArrayOutputStream();
-stream(key, mostBytes, (buffer, length) -> content.write(buffer, 0, length));
-return content.toByteArray();
-}
+    /** A small file, which counts towards neither the rate nor the progress. */
+    public byte[] read(String key, int mostBytes) throws IOException {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        stream(key, mostBytes, (buffer, length) -> content.write(buffer, 0, length));
+        return content.toByteArray();
+    }
 
-/** Fails at the end unless the file has that size and checksum. */
-public void receive(String key, long bytes, int crc32c, ChunkSink sink) throws IOException {
-CRC32C crc = new CRC32C();
-long found = stream(key, bytes, (buffer, length) -> { pace(length); crc.update(buffer, 0, length); sink.accept(buffer, length); });
-if (found != bytes) { throw damaged(key, "it has " + found + " bytes, not " + bytes); }
-if ((int) crc.getValue() != crc32c) { throw damaged(key, "it does not match its checksum"); }
-}
+    /** Fails at the end unless the file has that size and checksum. */
+    public void receive(String key, long bytes, int crc32c, ChunkSink sink) throws IOException {
+        CRC32C crc = new CRC32C();
+        long found = stream(key, bytes, (buffer, length) -> {
+            pace(length);
+            crc.update(buffer, 0, length);
+            sink.accept(buffer, length);
+        });
+        if (found != bytes) {
+            throw damaged(key, "it has " + found + " bytes, not " + bytes);
+        }
+        if ((int) crc.getValue() != crc32c) {
+            throw damaged(key, "it does not match its checksum");
+        }
+    }
 
-/** After a broken connection, it goes on where it was. Returns the size. */
-private long stream(String key, long mostBytes, ChunkSink sink) throws IOException {
-byte[] buffer = new byte[BUFFER_BYTES];
-long position = 0;
-for (int attempt = 1; ; attempt++) {
-try (InputStream content = objects().open(plain(key), position)) {
-for (int length; (length = fill(content, buffer)) > 0; attempt = 1) {
-position += length;
-if (position > mostBytes) { throw damaged(key, "it has more than " + mostBytes + " bytes"); }
-store.readBytes.addAndGet(length);
-sink.accept(buffer, length);
-}
-return position;
-} catch (UncheckedIOException broken) {
-if (!store.retries.pauseAfter(attempt)) {
-throw StoreException.unavailable("it cannot read " + address(key) + " beyond byte " + position + ": " + broken.getMessage(), WHEN_SLOW);
-}
-}
-}
-}
+    /** After a broken connection, it goes on where it was. Returns the size. */
+    private long stream(String key, long mostBytes, ChunkSink sink) throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long position = 0;
+        for (int attempt = 1; ; attempt++) {
+            try (InputStream content = objects().open(plain(key), position)) {
+                for (int length; (length = fill(content, buffer)) > 0; attempt = 1) {
+                    position += length;
+                    if (position > mostBytes) {
+                        throw damaged(key, "it has more than " + mostBytes + " bytes");
+                    }
+                    store.readBytes.addAndGet(length);
+                    sink.accept(buffer, length);
+                }
+                return position;
+            } catch (UncheckedIOException broken) {
+                if (!store.retries.pauseAfter(attempt)) {
+                    throw StoreException.unavailable(
+                            "it cannot read " + address(key) + " beyond byte " + position + ": " + broken.getMessage(),
+                            WHEN_SLOW);
+                }
+            }
+        }
+    }
 
-/** Tells a failure of the store from one of the sink, which is not repeated. */
-private static int fill(InputStream content, byte[] buffer) {
-try { return content.readNBytes(buffer, 0, buffer.length); } catch (IOException broken) { throw new UncheckedIOException(broken); }
-}
+    /** Tells a failure of the store from one of the sink, which is not repeated. */
+    private static int fill(InputStream content, byte[] buffer) {
+        try {
+            return content.readNBytes(buffer, 0, buffer.length);
+        } catch (IOException broken) {
+            throw new UncheckedIOException(broken);
+        }
+    }
 
-public StoreException damaged(String key, String how) {
-return StoreException.damaged(address(key) + " is damaged: " + how, "put a sound copy there, or use another snapshot");
-}
+    public StoreException damaged(String key, String how) {
+        return StoreException.damaged(
+                address(key) + " is damaged: " + how, "put a sound copy there, or use another snapshot");
+    }
 
-public void delete(String key) throws StoreException { objects().delete(plain(key)); }
+    public void delete(String key) throws StoreException {
+        objects().delete(plain(key));
+    }
 
-/** The files directly in the folder go last. */
-public void deleteTree(String folder) throws StoreException {
-FolderContents contents = list(folder);
-for (String below : contents.folders()) { deleteTree(folder + "/" + below); }
-forEach(contents.files().keySet(), file -> delete(folder + "/" + file));
-objects().deleteFolder(folder);
-}
+    /** The files directly in the folder go last. */
+    public void deleteTree(String folder) throws StoreException {
+        FolderContents contents = list(folder);
+        for (String below : contents.folders()) {
+            deleteTree(folder + "/" + below);
+        }
+        forEach(contents.files().keySet(), file -> delete(folder + "/" + file));
+        objects().deleteFolder(folder);
+    }
 
-/** Removes what interrupted uploads have left below the folder. Call while none runs. */
-public void removePieces(String folder) throws StoreException { objects().removePieces(plain(folder)); }
+    /** Removes what interrupted uploads have left below the folder. Call while none runs. */
+    public void removePieces(String folder) throws StoreException {
+        objects().removePieces(plain(folder));
+    }
 
-/** Works on a few items at once. The first failure cancels the session, and is thrown when all work has ended. */
-public <T> void forEach(Collection<T> items, FileTask<T> task) throws StoreException {
-Queue<T> left = new ConcurrentLinkedQueue<>(items);
-Runnable worker = () -> {
-try {
-for (T item; (item = left.poll()) != null; ) { requireRunning(); task.run(item); }
-} catch (IOException | RuntimeException failure) { cancel(StoreException.of(failure)); }
-};
-CompletableFuture.allOf(IntStream.range(0, Math.min(FILES_AT_ONCE, items.size()))
-.mapToObj(number -> CompletableFuture.runAsync(worker, work -> Daemons.thread("quorate-store-file-" + number, work).start()))
-.toArray(CompletableFuture<?>[]::new)).join();
-requireRunning();
-}
+    /** Works on a few items at once. The first failure cancels the session, and is thrown when all work has ended. */
+    public <T> void forEach(Collection<T> items, FileTask<T> task) throws StoreException {
+        Queue<T> left = new ConcurrentLinkedQueue<>(items);
+        Runnable worker = () -> {
+            try {
+                for (T item; (item = left.poll()) != null; ) {
+                    requireRunning();
+                    task.run(item);
+                }
+            } catch (IOException | RuntimeException failure) {
+                cancel(StoreException.of(failure));
+            }
+        };
+        CompletableFuture.allOf(IntStream.range(0, Math.min(FILES_AT_ONCE, items.size()))
+                        .mapToObj(number -> CompletableFuture.runAsync(
+                                worker,
+                                work -> Daemons.thread("quorate-store-file-" + number, work)
+                                        .start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+        requireRunning();
+    }
 
-private static String plain(String key) throws StoreException {
-if (!Stream.of(key.split("/", -1)).allMatch(NAME.asMatchPredicate())) {
-throw StoreException.refused("'" + key + "' is not a name within the store", "use a name from 'kvctl snapshot ls --stored'");
-}
-return key;
-}
+    private static String plain(String key) throws StoreException {
+        if (!Stream.of(key.split("/", -1)).allMatch(NAME.asMatchPredicate())) {
+            throw StoreException.refused(
+                    "'" + key + "' is not a name within the store", "use a name from 'kvctl snapshot ls --stored'");
+        }
+        return key;
+    }
 
-private ObjectStore objects() throws StoreException { requireRunning(); return store.objects(); }
+    private ObjectStore objects() throws StoreException {
+        requireRunning();
+        return store.objects();
+    }
 
-private void pace(long bytes) throws StoreException {
-requireRunning();
-long dueNanos = store.book(bytes);
-try {
-for (long nanos; (nanos = dueNanos - System.nanoTime()) > 0; ) { LockSupport.parkNanos(Math.min(nanos, LONGEST_PAUSE_NANOS)); requireRunning(); }
-} catch (StoreException cancelled) { store.refund(bytes); throw cancelled; }
-transferring = true; advance(bytes);
-}
+    private void pace(long bytes) throws StoreException {
+        requireRunning();
+        long dueNanos = store.book(bytes);
+        try {
+            for (long nanos; (nanos = dueNanos - System.nanoTime()) > 0; ) {
+                LockSupport.parkNanos(Math.min(nanos, LONGEST_PAUSE_NANOS));
+                requireRunning();
+            }
+        } catch (StoreException cancelled) {
+            store.refund(bytes);
+            throw cancelled;
+        }
+        transferring = true;
+        advance(bytes);
+    }
 
-private void requireRunning() throws StoreException {
-StoreException reason = ended.get();
-if (reason != null) { throw reason; }
-noteActivity();
-}
+    private void requireRunning() throws StoreException {
+        StoreException reason = ended.get();
+        if (reason != null) {
+            throw reason;
+        }
+        noteActivity();
+    }
 
-/** For long work on the node's own disk, which would otherwise look like a store that hangs. */
-public void noteActivity() { activeAtNanos = System.nanoTime(); }
+    /** For long work on the node's own disk, which would otherwise look like a store that hangs. */
+    public void noteActivity() {
+        activeAtNanos = System.nanoTime();
+    }
 
-/** Only the first reason counts. */
-public void cancel(StoreException reason) { ended.compareAndSet(null, reason); }
+    /** Only the first reason counts. */
+    public void cancel(StoreException reason) {
+        ended.compareAndSet(null, reason);
+    }
 
-/** A failure if a step has lasted longer than all its attempts may. No timeout ends a call to a mount that hangs. */
-public Optional<StoreException> stall() {
-Duration limit = store.timeout().multipliedBy(StoreRetries.MOST_ATTEMPTS + 2);
-return System.nanoTime() - activeAtNanos < limit.toNanos() ? Optional.empty()
-: Optional.of(StoreException.unavailable("the store " + store.location() + " has not answered for " + limit.toSeconds() + " s", WHEN_SLOW));
-}
+    /** A failure if a step has lasted longer than all its attempts may. No timeout ends a call to a mount that hangs. */
+    public Optional<StoreException> stall() {
+        Duration limit = store.timeout().multipliedBy(StoreRetries.MOST_ATTEMPTS + 2);
+        return System.nanoTime() - activeAtNanos < limit.toNanos()
+                ? Optional.empty()
+                : Optional.of(StoreException.unavailable(
+                        "the store " + store.location() + " has not answered for " + limit.toSeconds() + " s",
+                        WHEN_SLOW));
+    }
 
-public void expect(long bytes) { totalBytes.addAndGet(bytes); }
+    public void expect(long bytes) {
+        totalBytes.addAndGet(bytes);
+    }
 
-/** Counts bytes that need no transfer. */
-public void advance(long bytes) { doneBytes.addAndGet(bytes); }
+    /** Counts bytes that need no transfer. */
+    public void advance(long bytes) {
+        doneBytes.addAndGet(bytes);
+    }
 
-/** Whether any bytes have moved. */
-public boolean isTransferring() { return transferring; }
+    /** Whether any bytes have moved. */
+    public boolean isTransferring() {
+        return transferring;
+    }
 
-public long doneBytes() { return doneBytes.get(); }
+    public long doneBytes() {
+        return doneBytes.get();
+    }
 
-public long totalBytes() { return totalBytes.get(); }
+    public long totalBytes() {
+        return totalBytes.get();
+    }
 }

@@ -3,6 +3,7 @@ package dev.quorate.server.store;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+
 /**
  * The section {@code snapshots} of a node's configuration.
  *
@@ -10,13 +11,25 @@ import java.util.Optional;
  * @param accessKey empty if the AWS SDK finds the credentials
  * @param timeout of one request
  */
-public record StoreSettings(String location, Optional<URI> endpoint, Optional<String> region, Optional<AccessKey> accessKey, long bytesPerSecond, long restoreBytesPerSecond, Duration timeout) {
-public static final String S3 = "s3://";
+public record StoreSettings(
+        String location,
+        Optional<URI> endpoint,
+        Optional<String> region,
+        Optional<AccessKey> accessKey,
+        long bytesPerSecond,
+        long restoreBytesPerSecond,
+        Duration timeout) {
+    public static final String S3 = "s3://";
 
-/** Credentials for S3, which are never printed. */
-public record AccessKey(String id, String secret) {
-@Override public String toString() { return "***"; }
-}
+    /** Credentials for S3, which are never printed. */
+    public record AccessKey(String id, String secret) {
+        @Override
+        public String toString() {
+            return "***";
+        }
+    }
 
-public boolean isS3() { return location.startsWith(S3); }
+    public boolean isS3() {
+        return location.startsWith(S3);
+    }
 }

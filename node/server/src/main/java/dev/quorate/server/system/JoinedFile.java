@@ -23,10 +23,10 @@ public enum JoinedFile {
     SETTINGS("joined", "the settings that this node received from the cluster"),
     /** What it has promised to founders, until there is a cluster. */
     VOTES("founding", "this node's votes on the first ring"),
-/** The plan on which the seeds have agreed, until the node is restored. */
-PLAN("planned", "the plan by which this node is being restored"),
-/** That plan without its secret, by which the node recognises a repeated command. */
-RESTORED("restored", "the plan by which this node was restored");
+    /** The plan on which the seeds have agreed, until the node is restored. */
+    PLAN("planned", "the plan by which this node is being restored"),
+    /** That plan without its secret, by which the node recognises a repeated command. */
+    RESTORED("restored", "the plan by which this node was restored");
 
     public static final String UUID_NAME = "joining";
 

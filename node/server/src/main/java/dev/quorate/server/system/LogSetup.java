@@ -50,8 +50,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.addAppender(appender);
         context.getLogger("io.grpc").setLevel(Level.WARN);
         context.getLogger("io.netty").setLevel(Level.WARN);
-// Its debug lines have the headers of requests, with the token of a session.
-context.getLogger("software.amazon").setLevel(Level.ERROR);
+        // Its debug lines have the headers of requests, with the token of a session.
+        context.getLogger("software.amazon").setLevel(Level.ERROR);
         EscalatedErrors errors = new EscalatedErrors();
         errors.setContext(context);
         errors.start();

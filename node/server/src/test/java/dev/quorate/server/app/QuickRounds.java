@@ -31,7 +31,8 @@ final class QuickRounds {
                 usual.logLevel(),
                 usual.logSlow(),
                 usual.auditFile(),
-                usual.tls(), usual.snapshots(),
+                usual.tls(),
+                usual.snapshots(),
                 usual.insecure());
     }
 

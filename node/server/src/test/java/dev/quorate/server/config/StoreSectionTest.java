@@ -1,5 +1,8 @@
 package dev.quorate.server.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.server.store.StoreSettings;
 import dev.quorate.server.system.DurableFile;
 import java.io.IOException;
@@ -10,36 +13,55 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class StoreSectionTest {
-private static final String SECRET = "never-to-be-shown";
+    private static final String SECRET = "never-to-be-shown";
 
-@TempDir Path folder;
+    @TempDir
+    Path folder;
 
-private NodeSettings read(String section) throws IOException, ConfigException {
-Path file = folder.resolve("kvnode.yaml");
-DurableFile.write(file, (ConfigText.template() + "snapshots: {" + section + "}\n").getBytes(StandardCharsets.UTF_8));
-return ConfigFile.read(file, Map.of(), warning -> {});
-}
+    private NodeSettings read(String section) throws IOException, ConfigException {
+        Path file = folder.resolve("kvnode.yaml");
+        DurableFile.write(
+                file, (ConfigText.template() + "snapshots: {" + section + "}\n").getBytes(StandardCharsets.UTF_8));
+        return ConfigFile.read(file, Map.of(), warning -> {});
+    }
 
-@Test void readsAFolderOrS3AndShowsNoSecret() throws Exception {
-DurableFile.write(folder.resolve("s3.key"), (SECRET + "\r\n").getBytes(StandardCharsets.UTF_8));
-NodeSettings settings = read("store: s3://backups/quorate/, accessKeyId: id, secretAccessKey: {file: s3.key}");
+    @Test
+    void readsAFolderOrS3AndShowsNoSecret() throws Exception {
+        DurableFile.write(folder.resolve("s3.key"), (SECRET + "\r\n").getBytes(StandardCharsets.UTF_8));
+        NodeSettings settings = read("store: s3://backups/quorate/, accessKeyId: id, secretAccessKey: {file: s3.key}");
 
-assertThat(settings.snapshots().orElseThrow().accessKey()).contains(new StoreSettings.AccessKey("id", SECRET));
-assertThat(ConfigText.effective(settings) + settings).contains("'s3://backups/quorate'").doesNotContain(SECRET);
-assertThat(read("store: mounted").snapshots().orElseThrow().location()).isEqualTo(folder.resolve("mounted").toString());
-assertThat(read("").snapshots()).isEmpty();
-}
+        assertThat(settings.snapshots().orElseThrow().accessKey()).contains(new StoreSettings.AccessKey("id", SECRET));
+        assertThat(ConfigText.effective(settings) + settings)
+                .contains("'s3://backups/quorate'")
+                .doesNotContain(SECRET);
+        assertThat(read("store: mounted").snapshots().orElseThrow().location())
+                .isEqualTo(folder.resolve("mounted").toString());
+        assertThat(read("").snapshots()).isEmpty();
+    }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', value = {
-"store: gs://backups|must be a folder, or s3://", "store: s3:/backups|must be a folder, or s3://", "store: s3://backups/../other|must be a folder, or s3://",
-"store: s3://id:" + SECRET + "@backups|must be a folder, or s3://",
-"store: s3://backups, endpoint: http://id:" + SECRET + "@localhost|without a user", "store: s3://backups, endpoint: localhost:9000|must be https://",
-"store: s3://backups, secretAccessKey: " + SECRET + "|set both", "store: backups, region: eu-west-1|needs snapshots.store in the form"})
-void refusesWithoutRepeatingASecret(String section, String words) {
-assertThatThrownBy(() -> read(section)).isInstanceOfSatisfying(ConfigException.class, refused -> assertThat(refused.problems()).singleElement().asString().contains(words).doesNotContain(SECRET));
-}
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "store: gs://backups|must be a folder, or s3://",
+                "store: s3:/backups|must be a folder, or s3://",
+                "store: s3://backups/../other|must be a folder, or s3://",
+                "store: s3://id:" + SECRET + "@backups|must be a folder, or s3://",
+                "store: s3://backups, endpoint: http://id:" + SECRET + "@localhost|without a user",
+                "store: s3://backups, endpoint: localhost:9000|must be https://",
+                "store: s3://backups, secretAccessKey: " + SECRET + "|set both",
+                "store: backups, region: eu-west-1|needs snapshots.store in the form"
+            })
+    void refusesWithoutRepeatingASecret(String section, String words) {
+        assertThatThrownBy(() -> read(section))
+                .isInstanceOfSatisfying(
+                        ConfigException.class,
+                        refused -> assertThat(refused.problems())
+                                .singleElement()
+                                .asString()
+                                .contains(words)
+                                .doesNotContain(SECRET));
+    }
 }

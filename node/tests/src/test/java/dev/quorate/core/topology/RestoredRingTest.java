@@ -1,8 +1,8 @@
 package dev.quorate.core.topology;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
@@ -234,23 +234,31 @@ class RestoredRingTest {
                 .withMessageContaining("n3: the peer address");
     }
 
-private static long firstVersion(long ageSeconds, long above) {
-RingState taken = with(RING, bucket(1), linearizable(2, 0));
-return RestoredRing.of(taken, homes(3), new RestoredRing.Fencing(ageSeconds, above)).buckets().buckets().get(1).firstVersion();
-}
+    private static long firstVersion(long ageSeconds, long above) {
+        RingState taken = with(RING, bucket(1), linearizable(2, 0));
+        return RestoredRing.of(taken, homes(3), new RestoredRing.Fencing(ageSeconds, above))
+                .buckets()
+                .buckets()
+                .get(1)
+                .firstVersion();
+    }
 
-@Test void eachSecondOfAgeCountsLikeAChangeOfTheRingForUpToAYear() {
-long year = Duration.ofDays(365).toSeconds();
+    @Test
+    void eachSecondOfAgeCountsLikeAChangeOfTheRingForUpToAYear() {
+        long year = Duration.ofDays(365).toSeconds();
 
-assertThat(firstVersion(0, 0)).isEqualTo((1L << 57) + (1L << 48));
-assertThat(firstVersion(86_400, 0) - firstVersion(0, 0)).isEqualTo(86_400L << 32);
-assertThat(firstVersion(Long.MAX_VALUE, 0)).isEqualTo(firstVersion(year, 0)).isGreaterThan(firstVersion(year - 1, 0));
-}
+        assertThat(firstVersion(0, 0)).isEqualTo((1L << 57) + (1L << 48));
+        assertThat(firstVersion(86_400, 0) - firstVersion(0, 0)).isEqualTo(86_400L << 32);
+        assertThat(firstVersion(Long.MAX_VALUE, 0))
+                .isEqualTo(firstVersion(year, 0))
+                .isGreaterThan(firstVersion(year - 1, 0));
+    }
 
-@Test void theOperatorsNumberOnlyRaisesTheVersions() {
-assertThat(firstVersion(5, 17)).isEqualTo(firstVersion(5, 0));
-assertThat(firstVersion(5, 1L << 62)).isGreaterThan(1L << 62);
-assertThatThrownBy(() -> firstVersion(5, Long.MAX_VALUE)).hasMessageContaining("--fence-above must be below");
-assertThatThrownBy(() -> firstVersion(5, -1)).hasMessageContaining("negative");
-}
+    @Test
+    void theOperatorsNumberOnlyRaisesTheVersions() {
+        assertThat(firstVersion(5, 17)).isEqualTo(firstVersion(5, 0));
+        assertThat(firstVersion(5, 1L << 62)).isGreaterThan(1L << 62);
+        assertThatThrownBy(() -> firstVersion(5, Long.MAX_VALUE)).hasMessageContaining("--fence-above must be below");
+        assertThatThrownBy(() -> firstVersion(5, -1)).hasMessageContaining("negative");
+    }
 }

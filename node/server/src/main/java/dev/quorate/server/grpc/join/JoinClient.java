@@ -1,9 +1,9 @@
 package dev.quorate.server.grpc.join;
 
-import dev.quorate.proto.backup.v1.RestorePlan;
-import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.core.ring.Member;
+import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.peer.v1.JoinRequest;
+import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.peer.ClusterSettings;
@@ -55,16 +55,19 @@ public final class JoinClient {
     }
 
     /** The node has fetched its part of a snapshot. It has to close its empty storage, and start again on that part. */
-public static final class PartFetchedException extends IOException { private static final long serialVersionUID = 1L; }
+    public static final class PartFetchedException extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
 
-private final NodeSettings settings;
+    private final NodeSettings settings;
     private final NettyEventLoop loop;
     private final TransportSecurity security;
     private final Path directory;
     private final JoinRequest self;
     private final List<String> seeds;
     private final SeedCalls calls;
-    private final NewMembership membership; private final NodeRestore restore;
+    private final NewMembership membership;
+    private final NodeRestore restore;
     private final CallingMembers callers = new CallingMembers();
     private final Map<String, String> said = new LinkedHashMap<>();
 
@@ -75,16 +78,18 @@ private final NodeSettings settings;
     private boolean awaitsOwners;
 
     /**
- * Call with the data directory locked.
- *
- * @param hasData whether anything was ever written to the storage
- */
+     * Call with the data directory locked.
+     *
+     * @param hasData whether anything was ever written to the storage
+     */
     public JoinClient(
             NodeSettings settings,
             NodeSettings.Joining joining,
             String release,
             NettyEventLoop loop,
-            TransportSecurity security, boolean hasData) throws IOException, IdentityException {
+            TransportSecurity security,
+            boolean hasData)
+            throws IOException, IdentityException {
         this.settings = settings;
         this.loop = loop;
         this.security = security;
@@ -93,7 +98,8 @@ private final NodeSettings settings;
                 joining, JoinedFile.uuidToAskUnder(directory), release, FormerNodeFile.read(directory));
         this.seeds = joining.seeds().stream().map(Object::toString).distinct().toList();
         this.calls = new SeedCalls(self, loop, security, HostLookup::findNow);
-        this.membership = new NewMembership(directory); this.restore = new NodeRestore(settings, self.getUuid(), hasData, calls);
+        this.membership = new NewMembership(directory);
+        this.restore = new NodeRestore(settings, self.getUuid(), hasData, calls);
     }
 
     /**
@@ -147,8 +153,12 @@ private final NodeSettings settings;
                 if (cluster.isPresent()) {
                     return cluster.get();
                 }
-                if (restore.plan().isPresent()) { restore.follow(); FormerNodeFile.delete(directory); throw new PartFetchedException(); }
-long now = System.nanoTime();
+                if (restore.plan().isPresent()) {
+                    restore.follow();
+                    FormerNodeFile.delete(directory);
+                    throw new PartFetchedException();
+                }
+                long now = System.nanoTime();
                 if (awaitsFounding || awaitsOwners) {
                     giveUpAtNanos = now + patience.toNanos();
                 } else if (now - giveUpAtNanos > 0) {
@@ -170,7 +180,8 @@ long now = System.nanoTime();
                 }
             }
         } finally {
-            listeners.close(); restore.close();
+            listeners.close();
+            restore.close();
         }
     }
 
@@ -183,12 +194,16 @@ long now = System.nanoTime();
                 .distinct()
                 .toList()) {
             // A member would admit a planned node, which would then start without its part (rules.md B14).
-if (restore.plan().isPresent()) { break; }
-try {
-JoinResponse answer = calls.join(seed);
-Optional<RestorePlan> plan = RestoreCharter.planIn(answer);
-if (plan.isEmpty()) { return Optional.of(membership.begin(ClusterSettings.of(answer))); }
-restore.adopt(plan.get());
+            if (restore.plan().isPresent()) {
+                break;
+            }
+            try {
+                JoinResponse answer = calls.join(seed);
+                Optional<RestorePlan> plan = RestoreCharter.planIn(answer);
+                if (plan.isEmpty()) {
+                    return Optional.of(membership.begin(ClusterSettings.of(answer)));
+                }
+                restore.adopt(plan.get());
             } catch (StatusRuntimeException failure) {
                 said.put(seed, StatusMapping.onlyWaits(failure) ? "waits" : SeedCalls.words(failure));
                 switch (failure.getStatus().getCode()) {

@@ -1,11 +1,10 @@
 package dev.quorate.server.grpc.join;
 
-import dev.quorate.core.model.Bytes;
-import dev.quorate.proto.peer.v1.JoinResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.founding.FoundingBallot;
 import dev.quorate.core.founding.SeedReply;
 import dev.quorate.core.founding.SeedVotes;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeAddresses;
@@ -14,6 +13,7 @@ import dev.quorate.proto.peer.v1.FoundBallot;
 import dev.quorate.proto.peer.v1.FoundResponse;
 import dev.quorate.proto.peer.v1.FoundVotes;
 import dev.quorate.proto.peer.v1.JoinRequest;
+import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.peer.ClusterIdentity;
@@ -130,11 +130,14 @@ final class JoinCodec {
     }
 
     static JoinResponse charter(Bytes encoded) {
-try { return JoinResponse.parseFrom(encoded.unsafeArray());
-} catch (InvalidProtocolBufferException malformed) { throw new IllegalArgumentException(malformed.getMessage(), malformed); }
-}
+        try {
+            return JoinResponse.parseFrom(encoded.unsafeArray());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException(malformed.getMessage(), malformed);
+        }
+    }
 
-static FoundResponse serving(String clusterId) {
+    static FoundResponse serving(String clusterId) {
         return FoundResponse.newBuilder().setClusterId(clusterId).build();
     }
 

@@ -1,7 +1,5 @@
 package dev.quorate.server.grpc.join;
 
-import dev.quorate.proto.peer.v1.RestoreRequest;
-import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
@@ -14,6 +12,8 @@ import dev.quorate.proto.peer.v1.FoundResponse;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
+import dev.quorate.proto.peer.v1.RestoreRequest;
+import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.peer.ClusterSettings;
@@ -88,9 +88,17 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
         }
     }
 
-/** It tells only the cluster's id, so it needs no token, which a restored member may not have for others. */
-@Override public void restore(RestoreRequest request, StreamObserver<RestoreResponse> observer) {
-Answers.send(observer, RestoreResponse.newBuilder().setClusterId(cluster.clusterId()).setMember(true).setFetched(true)
-.setProblem(request.getDraft().isEmpty() ? "" : "it is a member of cluster " + cluster.clusterId()).build());
-}
+    /** It tells only the cluster's id, so it needs no token, which a restored member may not have for others. */
+    @Override
+    public void restore(RestoreRequest request, StreamObserver<RestoreResponse> observer) {
+        Answers.send(
+                observer,
+                RestoreResponse.newBuilder()
+                        .setClusterId(cluster.clusterId())
+                        .setMember(true)
+                        .setFetched(true)
+                        .setProblem(
+                                request.getDraft().isEmpty() ? "" : "it is a member of cluster " + cluster.clusterId())
+                        .build());
+    }
 }

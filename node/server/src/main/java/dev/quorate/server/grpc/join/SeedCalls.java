@@ -1,8 +1,5 @@
 package dev.quorate.server.grpc.join;
 
-import dev.quorate.proto.peer.v1.JoinResponse;
-import dev.quorate.proto.peer.v1.RestoreRequest;
-import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.core.founding.FoundingBallot;
 import dev.quorate.core.founding.SeedReply;
 import dev.quorate.core.founding.SeedTransport;
@@ -11,12 +8,14 @@ import dev.quorate.core.ring.HostPort;
 import dev.quorate.proto.peer.v1.FoundRequest;
 import dev.quorate.proto.peer.v1.FoundResponse;
 import dev.quorate.proto.peer.v1.JoinRequest;
+import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc.MembershipServiceBlockingStub;
+import dev.quorate.proto.peer.v1.RestoreRequest;
+import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
-import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.grpc.peer.DirectChannel;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.HostLookup;
@@ -39,9 +38,8 @@ import java.util.function.Function;
 final class SeedCalls implements SeedTransport {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
-/** The node asks its store, and repeats that if it fails. */
-private static final Duration CHECK_LIMIT = Duration.ofMinutes(6);
-
+    /** The node asks its store, and repeats that if it fails. */
+    private static final Duration CHECK_LIMIT = Duration.ofMinutes(6);
 
     /** A ring of 65536 slots and a thousand nodes has well below a mebibyte; the rest is for dictionaries. */
     static final int MESSAGE_BYTES = 16 << 20;
@@ -63,16 +61,29 @@ private static final Duration CHECK_LIMIT = Duration.ofMinutes(6);
     }
 
     /** Returns an admission, or the plan of a restore. */
-JoinResponse join(String seed) { return call(seed, stub -> stub.join(self), false).get(0); }
+    JoinResponse join(String seed) {
+        return call(seed, stub -> stub.join(self), false).get(0);
+    }
 
-/** Asks any node of a restore. A failure of the call is the problem of the answer. */
-RestoreResponse restore(String node, RestoreRequest question) {
-RestoreRequest request = question.toBuilder().setCaller(self).build();
-try { return call(node, stub -> stub.withDeadlineAfter(request.getDraft().isEmpty() ? ANSWER_LIMIT : CHECK_LIMIT).restore(request), false).get(0);
-} catch (StatusRuntimeException failure) {
-return RestoreResponse.newBuilder().setProblem(failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED ? "its release cannot restore from a store. Next: upgrade it" : words(failure)).build();
-}
-}
+    /** Asks any node of a restore. A failure of the call is the problem of the answer. */
+    RestoreResponse restore(String node, RestoreRequest question) {
+        RestoreRequest request = question.toBuilder().setCaller(self).build();
+        try {
+            return call(
+                            node,
+                            stub -> stub.withDeadlineAfter(request.getDraft().isEmpty() ? ANSWER_LIMIT : CHECK_LIMIT)
+                                    .restore(request),
+                            false)
+                    .get(0);
+        } catch (StatusRuntimeException failure) {
+            return RestoreResponse.newBuilder()
+                    .setProblem(
+                            failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+                                    ? "its release cannot restore from a store. Next: upgrade it"
+                                    : words(failure))
+                    .build();
+        }
+    }
 
     @Override
     public void promise(String seed, FoundingBallot ballot, Consumer<SeedReply> reply) {

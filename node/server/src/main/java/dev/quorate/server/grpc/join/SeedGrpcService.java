@@ -1,18 +1,18 @@
 package dev.quorate.server.grpc.join;
 
-import dev.quorate.core.runtime.EventLoop;
-import dev.quorate.proto.backup.v1.RestorePlan;
-import dev.quorate.proto.peer.v1.RestoreRequest;
-import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.core.founding.Seed;
 import dev.quorate.core.founding.SeedVotes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.peer.v1.FoundRequest;
 import dev.quorate.proto.peer.v1.FoundResponse;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
+import dev.quorate.proto.peer.v1.RestoreRequest;
+import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
@@ -32,10 +32,21 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
     private final NewMembership membership;
     private final CallingMembers callers;
     private final JoinCheck check;
-    private final Seed seed; private final NodeRestore restore; private final BlockingCalls checks;
+    private final Seed seed;
+    private final NodeRestore restore;
+    private final BlockingCalls checks;
 
     /** @throws IdentityException if the votes in the directory are damaged */
-    SeedGrpcService(JoinRequest self, Path directory, NewMembership membership, CallingMembers callers, NodeRestore restore, EventLoop loop) throws IdentityException { this.restore = restore; this.checks = new BlockingCalls(loop);
+    SeedGrpcService(
+            JoinRequest self,
+            Path directory,
+            NewMembership membership,
+            CallingMembers callers,
+            NodeRestore restore,
+            EventLoop loop)
+            throws IdentityException {
+        this.restore = restore;
+        this.checks = new BlockingCalls(loop);
         this.callers = callers;
         this.self = self;
         this.membership = membership;
@@ -59,11 +70,18 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
             return;
         }
         RestorePlan plan = restore.plan().orElse(null);
-if (plan != null && plan.getMembersList().stream().anyMatch(member -> member.getDisk().equals(request.getUuid()))) {
-Answers.send(observer, RestoreCharter.message(plan));
-} else if (plan != null) {
-Answers.fail(observer, StatusMapping.notFounded("restore", "It is restoring snapshot " + plan.getSnapshotName() + ", and admits other nodes after that."));
-} else if (hasOtherSeeds(request)) {
+        if (plan != null
+                && plan.getMembersList().stream()
+                        .anyMatch(member -> member.getDisk().equals(request.getUuid()))) {
+            Answers.send(observer, RestoreCharter.message(plan));
+        } else if (plan != null) {
+            Answers.fail(
+                    observer,
+                    StatusMapping.notFounded(
+                            "restore",
+                            "It is restoring snapshot " + plan.getSnapshotName()
+                                    + ", and admits other nodes after that."));
+        } else if (hasOtherSeeds(request)) {
             Answers.fail(observer, StatusMapping.notFounded("seeds", otherSeeds(request)));
         } else {
             seed.asked(JoinCodec.newcomer(request));
@@ -85,8 +103,11 @@ Answers.fail(observer, StatusMapping.notFounded("restore", "It is restoring snap
         if (!check.passes(request.getFounder(), observer)) {
             return;
         }
-        Optional<String> cluster =
-                membership.settings().map(ClusterSettings::clusterId).or(() -> restore.plan().map(RestorePlan::getClusterId)).or(callers::clusterId);
+        Optional<String> cluster = membership
+                .settings()
+                .map(ClusterSettings::clusterId)
+                .or(() -> restore.plan().map(RestorePlan::getClusterId))
+                .or(callers::clusterId);
         if (cluster.isPresent()) {
             Answers.send(observer, JoinCodec.serving(cluster.get()));
         } else if (hasOtherSeeds(request.getFounder())) {
@@ -110,13 +131,15 @@ Answers.fail(observer, StatusMapping.notFounded("restore", "It is restoring snap
             case STEP_PROMISE -> JoinCodec.message(seed.promise(JoinCodec.ballot(request.getBallot())));
             case STEP_ACCEPT -> {
                 // A charter that cannot be read would stop every later attempt.
-                if (RestoreCharter.planIn(JoinCodec.charter(charter)).isEmpty()) { ClusterSettings.decode(charter.unsafeArray()); }
-yield JoinCodec.message(seed.accept(JoinCodec.ballot(request.getBallot()), charter));
+                if (RestoreCharter.planIn(JoinCodec.charter(charter)).isEmpty()) {
+                    ClusterSettings.decode(charter.unsafeArray());
+                }
+                yield JoinCodec.message(seed.accept(JoinCodec.ballot(request.getBallot()), charter));
             }
             case STEP_ENACT -> {
-Optional<RestorePlan> plan = RestoreCharter.planIn(JoinCodec.charter(charter));
-yield plan.isPresent() ? adopt(plan.get()) : enact(ClusterSettings.decode(charter.unsafeArray()));
-}
+                Optional<RestorePlan> plan = RestoreCharter.planIn(JoinCodec.charter(charter));
+                yield plan.isPresent() ? adopt(plan.get()) : enact(ClusterSettings.decode(charter.unsafeArray()));
+            }
             case STEP_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("has no known step");
         };
     }
@@ -131,19 +154,31 @@ yield plan.isPresent() ? adopt(plan.get()) : enact(ClusterSettings.decode(charte
                 membership.begin(charter.of(entry.id(), charter.ring())).clusterId());
     }
 
-private FoundResponse adopt(RestorePlan plan) throws IOException {
-restore.adopt(plan);
-return JoinCodec.serving(restore.plan().orElseThrow(() -> new IllegalArgumentException("does not name the present disk of this node")).getClusterId());
-}
+    private FoundResponse adopt(RestorePlan plan) throws IOException {
+        restore.adopt(plan);
+        return JoinCodec.serving(restore.plan()
+                .orElseThrow(() -> new IllegalArgumentException("does not name the present disk of this node"))
+                .getClusterId());
+    }
 
-@Override public void restore(RestoreRequest request, StreamObserver<RestoreResponse> observer) {
-if (!check.passes(request.getCaller(), observer)) { return; }
-if (request.getDraft().isEmpty()) {
-restore.goOnWithout(request.getClusterId(), request.getWithoutList());
-Answers.send(observer, restore.state());
-} else {
-checks.answer(observer, () -> { restore.check(RestorePlan.parseFrom(request.getDraft())); return RestoreResponse.getDefaultInstance(); },
-failure -> RestoreResponse.newBuilder().setProblem(failure.getMessage()).build());
-}
-}
+    @Override
+    public void restore(RestoreRequest request, StreamObserver<RestoreResponse> observer) {
+        if (!check.passes(request.getCaller(), observer)) {
+            return;
+        }
+        if (request.getDraft().isEmpty()) {
+            restore.goOnWithout(request.getClusterId(), request.getWithoutList());
+            Answers.send(observer, restore.state());
+        } else {
+            checks.answer(
+                    observer,
+                    () -> {
+                        restore.check(RestorePlan.parseFrom(request.getDraft()));
+                        return RestoreResponse.getDefaultInstance();
+                    },
+                    failure -> RestoreResponse.newBuilder()
+                            .setProblem(failure.getMessage())
+                            .build());
+        }
+    }
 }

@@ -1,9 +1,8 @@
 package dev.quorate.server.grpc.join;
 
-import dev.quorate.server.access.MethodRights;
 import com.google.protobuf.Empty;
-import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.server.access.MethodRights;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.StatusMapping;

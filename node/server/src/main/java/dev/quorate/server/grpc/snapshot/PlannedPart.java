@@ -10,7 +10,6 @@ import dev.quorate.proto.backup.v1.SnapshotMember;
 import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.proto.files.RestorePlans;
 import dev.quorate.server.grpc.peer.ClusterSettings;
-import dev.quorate.server.grpc.snapshot.RestoreFiles.ListedPart;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.FileTree;
@@ -22,6 +21,7 @@ import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.JoinedFile;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,127 +32,176 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import java.nio.channels.Channels;
 
 /**
  * One node's share of a restore from the store, with its files in the data directory. The plan is stored first. The part then arrives in a folder of its
  * own, each file under its name only when it is verified, and the list last. So a node that restarts goes on where it was.
  */
 public final class PlannedPart {
-private static final String FOLDER = "fetched";
+    private static final String FOLDER = "fetched";
 
-/** Bounds the dirty pages, and lets the disk work while the next bytes arrive. */
-private static final long SYNC_BYTES = 64 << 20;
+    /** Bounds the dirty pages, and lets the disk work while the next bytes arrive. */
+    private static final long SYNC_BYTES = 64 << 20;
 
-private final Path directory;
-private final Path folder;
-private final RestorePlan plan;
-private final SnapshotMember member;
-private final StoredPlace place;
+    private final Path directory;
+    private final Path folder;
+    private final RestorePlan plan;
+    private final SnapshotMember member;
+    private final StoredPlace place;
 
-private PlannedPart(Path directory, RestorePlan plan, SnapshotMember member) {
-this.directory = directory;
-this.folder = directory.resolve(FOLDER);
-this.plan = plan;
-this.member = member;
-this.place = new StoredPlace(plan.getSeries(), plan.getSnapshotName(), plan.getSnapshotId());
-}
+    private PlannedPart(Path directory, RestorePlan plan, SnapshotMember member) {
+        this.directory = directory;
+        this.folder = directory.resolve(FOLDER);
+        this.plan = plan;
+        this.member = member;
+        this.place = new StoredPlace(plan.getSeries(), plan.getSnapshotName(), plan.getSnapshotId());
+    }
 
-/** Empty if the plan does not name that disk. */
-public static Optional<PlannedPart> of(Path directory, RestorePlan plan, String disk) {
-return plan.getMembersList().stream().filter(member -> member.getDisk().equals(disk)).findFirst().map(member -> new PlannedPart(directory, plan, member));
-}
+    /** Empty if the plan does not name that disk. */
+    public static Optional<PlannedPart> of(Path directory, RestorePlan plan, String disk) {
+        return plan.getMembersList().stream()
+                .filter(member -> member.getDisk().equals(disk))
+                .findFirst()
+                .map(member -> new PlannedPart(directory, plan, member));
+    }
 
-/** Empty unless a restore from the store is under way in the directory. */
-public static Optional<PlannedPart> storedIn(Path directory) throws IdentityException {
-return JoinedFile.PLAN.read(directory, bytes -> {
-try {
-OwnRestorePlan own = OwnRestorePlan.parseFrom(bytes);
-return new PlannedPart(directory, own.getPlan(), own.getMember());
-} catch (InvalidProtocolBufferException malformed) { throw new IllegalArgumentException(malformed.getMessage(), malformed); }
-});
-}
+    /** Empty unless a restore from the store is under way in the directory. */
+    public static Optional<PlannedPart> storedIn(Path directory) throws IdentityException {
+        return JoinedFile.PLAN.read(directory, bytes -> {
+            try {
+                OwnRestorePlan own = OwnRestorePlan.parseFrom(bytes);
+                return new PlannedPart(directory, own.getPlan(), own.getMember());
+            } catch (InvalidProtocolBufferException malformed) {
+                throw new IllegalArgumentException(malformed.getMessage(), malformed);
+            }
+        });
+    }
 
-/** From here on, the node joins no cluster in another way (rules.md B14). */
-public void store() throws IOException {
-FileTree.delete(folder);
-JoinedFile.PLAN.write(directory, OwnRestorePlan.newBuilder().setPlan(plan).setMember(member).build().toByteArray());
-}
+    /** From here on, the node joins no cluster in another way (rules.md B14). */
+    public void store() throws IOException {
+        FileTree.delete(folder);
+        JoinedFile.PLAN.write(
+                directory,
+                OwnRestorePlan.newBuilder()
+                        .setPlan(plan)
+                        .setMember(member)
+                        .build()
+                        .toByteArray());
+    }
 
-/** Stores that the node starts empty. Call while nothing is being fetched. */
-public PlannedPart givenUp() throws IOException {
-PlannedPart empty = new PlannedPart(directory, plan, member.toBuilder().setHasPart(false).build());
-empty.store();
-return empty;
-}
+    /** Stores that the node starts empty. Call while nothing is being fetched. */
+    public PlannedPart givenUp() throws IOException {
+        PlannedPart empty = new PlannedPart(
+                directory, plan, member.toBuilder().setHasPart(false).build());
+        empty.store();
+        return empty;
+    }
 
-public RestorePlan plan() { return plan; }
+    public RestorePlan plan() {
+        return plan;
+    }
 
-public String node() { return member.getNode(); }
+    public String node() {
+        return member.getNode();
+    }
 
-public boolean hasPart() { return member.getHasPart(); }
+    public boolean hasPart() {
+        return member.getHasPart();
+    }
 
-public boolean isFetched() { return !hasPart() || Files.exists(list()); }
+    public boolean isFetched() {
+        return !hasPart() || Files.exists(list());
+    }
 
-private Path list() { return folder.resolve(place.listName(node())); }
+    private Path list() {
+        return folder.resolve(place.listName(node()));
+    }
 
-/** The settings of this member, with the restored ring. */
-public ClusterSettings cluster() throws StoreException {
-try {
-Check.argument(RestorePlans.isReadable(plan), "it has the format '%s'", plan.getFormat());
-ClusterSettings cluster = RestoreFiles.restored(plan);
-return cluster.of(NodeId.parse(node()), cluster.ring());
-} catch (IllegalArgumentException unusable) {
-throw StoreException.refused("the plan cannot be used: " + unusable.getMessage(), "correct the command, or install the latest release on all nodes");
-}
-}
+    /** The settings of this member, with the restored ring. */
+    public ClusterSettings cluster() throws StoreException {
+        try {
+            Check.argument(RestorePlans.isReadable(plan), "it has the format '%s'", plan.getFormat());
+            ClusterSettings cluster = RestoreFiles.restored(plan);
+            return cluster.of(NodeId.parse(node()), cluster.ring());
+        } catch (IllegalArgumentException unusable) {
+            throw StoreException.refused(
+                    "the plan cannot be used: " + unusable.getMessage(),
+                    "correct the command, or install the latest release on all nodes");
+        }
+    }
 
-/** Null for a member that starts empty. */
-public RestoreFiles.@Nullable ListedPart fetched() throws IOException { return hasPart() ? RestoreFiles.part(list()) : null; }
+    /** Null for a member that starts empty. */
+    public RestoreFiles.@Nullable ListedPart fetched() throws IOException {
+        return hasPart() ? RestoreFiles.part(list()) : null;
+    }
 
-/** Fails unless the node can read the list of its part, and has room for the rest of it. Writes nothing. */
-public void requireFetchable(StoreSession store) throws IOException { if (hasPart()) { requireRoom(place.readList(store, node())); } }
+    /** Fails unless the node can read the list of its part, and has room for the rest of it. Writes nothing. */
+    public void requireFetchable(StoreSession store) throws IOException {
+        if (hasPart()) {
+            requireRoom(place.readList(store, node()));
+        }
+    }
 
-/** The runs are linked into the storage, and the tables are copied. */
-private void requireRoom(SnapshotList list) throws IOException {
-long neededBytes = StoredPlace.bytesOf(list) + list.getTables().getBytes() - FileTree.sum(FileTree.sizes(folder));
-long freeBytes = directory.toFile().getUsableSpace();
-if (neededBytes > freeBytes) {
-throw StoreException.refused("the part of " + node() + " needs " + ((neededBytes >> 20) + 1) + " MiB more in " + directory + ", which has " + (freeBytes >> 20) + " MiB free", "free or add space there");
-}
-}
+    /** The runs are linked into the storage, and the tables are copied. */
+    private void requireRoom(SnapshotList list) throws IOException {
+        long neededBytes =
+                StoredPlace.bytesOf(list) + list.getTables().getBytes() - FileTree.sum(FileTree.sizes(folder));
+        long freeBytes = directory.toFile().getUsableSpace();
+        if (neededBytes > freeBytes) {
+            throw StoreException.refused(
+                    "the part of " + node() + " needs " + ((neededBytes >> 20) + 1) + " MiB more in " + directory
+                            + ", which has " + (freeBytes >> 20) + " MiB free",
+                    "free or add space there");
+        }
+    }
 
-public void fetch(StoreSession store) throws IOException {
-SnapshotList list = place.readList(store, node());
-requireRoom(list);
-store.expect(StoredPlace.bytesOf(list));
-Path runs = DataDirectory.create(DataDirectory.create(folder).resolve(RunFolder.NAME));
-store.forEach(StoredPlace.filesOf(list), file -> fetchFile(store, file));
-for (Path filled : List.of(runs, folder, directory)) { DiskLogFiles.syncDirectory(filled); }
-DurableFile.write(list(), CheckedJson.bytesOf(list));
-}
+    public void fetch(StoreSession store) throws IOException {
+        SnapshotList list = place.readList(store, node());
+        requireRoom(list);
+        store.expect(StoredPlace.bytesOf(list));
+        Path runs = DataDirectory.create(DataDirectory.create(folder).resolve(RunFolder.NAME));
+        store.forEach(StoredPlace.filesOf(list), file -> fetchFile(store, file));
+        for (Path filled : List.of(runs, folder, directory)) {
+            DiskLogFiles.syncDirectory(filled);
+        }
+        DurableFile.write(list(), CheckedJson.bytesOf(list));
+    }
 
-private void fetchFile(StoreSession store, StoredPlace.ListedFile file) throws IOException {
-Path target = folder.resolve(file.path());
-if (Files.exists(target)) { store.advance(file.bytes()); return; }
-Path unfinished = folder.resolve(file.path() + "~");
-try (FileChannel channel = FileChannel.open(unfinished, Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
-PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-OutputStream out = Channels.newOutputStream(channel);
-store.receive(place.file(node(), file.path()), file.bytes(), file.crc32c(), (buffer, length) -> {
-out.write(buffer, 0, length);
-if (channel.position() % SYNC_BYTES < length) { channel.force(false); }
-});
-channel.force(true);
-}
-Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-}
+    private void fetchFile(StoreSession store, StoredPlace.ListedFile file) throws IOException {
+        Path target = folder.resolve(file.path());
+        if (Files.exists(target)) {
+            store.advance(file.bytes());
+            return;
+        }
+        Path unfinished = folder.resolve(file.path() + "~");
+        try (FileChannel channel = FileChannel.open(
+                unfinished,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+            OutputStream out = Channels.newOutputStream(channel);
+            store.receive(place.file(node(), file.path()), file.bytes(), file.crc32c(), (buffer, length) -> {
+                out.write(buffer, 0, length);
+                if (channel.position() % SYNC_BYTES < length) {
+                    channel.force(false);
+                }
+            });
+            channel.force(true);
+        }
+        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+    }
 
-/** Call when the storage has been filled. It can be repeated after a crash. */
-public void end() throws IOException {
-JoinedFile.RESTORED.write(directory, plan.toBuilder().clearClusterKey().clearSettings().clearQuorums().build().toByteArray());
-FileTree.delete(folder);
-JoinedFile.PLAN.delete(directory);
-DiskLogFiles.syncDirectory(directory);
-}
+    /** Call when the storage has been filled. It can be repeated after a crash. */
+    public void end() throws IOException {
+        JoinedFile.RESTORED.write(
+                directory,
+                plan.toBuilder()
+                        .clearClusterKey()
+                        .clearSettings()
+                        .clearQuorums()
+                        .build()
+                        .toByteArray());
+        FileTree.delete(folder);
+        JoinedFile.PLAN.delete(directory);
+        DiskLogFiles.syncDirectory(directory);
+    }
 }

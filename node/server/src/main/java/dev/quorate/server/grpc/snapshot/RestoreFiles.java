@@ -1,30 +1,30 @@
 package dev.quorate.server.grpc.snapshot;
 
-import dev.quorate.core.ring.NodeEntry;
-import dev.quorate.proto.files.RestorePlans;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeAddresses;
+import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.backup.v1.SnapshotMember;
 import dev.quorate.proto.files.CheckedJson;
+import dev.quorate.proto.files.RestorePlans;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.storage.snapshot.PartFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the two files of a restore: the plan that {@code kvctl snapshot plan} has written, and the list of a part. */
 public final class RestoreFiles {
-    
+
     private static final int LEAST_KEY_BYTES = 32;
 
     /**
@@ -39,16 +39,19 @@ public final class RestoreFiles {
     /** A list. */
     public record ListedPart(
             Path list, String snapshotName, String snapshotId, NodeId node, long startNumber, PartFiles files) {
-public Path folder() { return Objects.requireNonNull(list.toAbsolutePath().getParent()); }
-}
+        public Path folder() {
+            return Objects.requireNonNull(list.toAbsolutePath().getParent());
+        }
+    }
 
     private RestoreFiles() {}
 
     public static PlannedCluster plan(Path file) throws IOException {
         RestorePlan plan = CheckedJson.read(file, RestorePlan.newBuilder()).build();
-if (!RestorePlans.isReadable(plan)) {
-            throw new IOException(file + " has the format '" + plan.getFormat() + "', and a plan has " + RestorePlans.FORMAT
-                    + ". Next: name the file that 'kvctl snapshot plan' of this release has written");
+        if (!RestorePlans.isReadable(plan)) {
+            throw new IOException(
+                    file + " has the format '" + plan.getFormat() + "', and a plan has " + RestorePlans.FORMAT
+                            + ". Next: name the file that 'kvctl snapshot plan' of this release has written");
         }
         try {
             return new PlannedCluster(
@@ -82,11 +85,13 @@ if (!RestorePlans.isReadable(plan)) {
                     new RestoredRing.NewHome(
                             member.getDisk(),
                             new NodeAddresses(
-                                    member.getClientAddress(), member.getPeerAddress(), member.getAdminAddress()), placement(member, taken.ring())));
+                                    member.getClientAddress(), member.getPeerAddress(), member.getAdminAddress()),
+                            placement(member, taken.ring())));
         }
         return new ClusterSettings(
                 taken.node(),
-                RestoredRing.of(taken.ring(), homes, new RestoredRing.Fencing(plan.getAgeSeconds(), plan.getFenceAbove())),
+                RestoredRing.of(
+                        taken.ring(), homes, new RestoredRing.Fencing(plan.getAgeSeconds(), plan.getFenceAbove())),
                 plan.getClusterId(),
                 taken.clusterNumber(),
                 taken.clusterName(),
@@ -97,13 +102,19 @@ if (!RestorePlans.isReadable(plan)) {
     }
 
     /** The weight stays, since the member keeps its slots. */
-private static @Nullable Member placement(SnapshotMember member, RingState taken) {
-NodeEntry former = taken.node(NodeId.parse(member.getNode()));
-return former == null || member.getDatacenter().isEmpty() ? null
- : new Member(former.id(), former.placement().weight(), member.getDatacenter(), member.getRack(), member.getHost());
-}
+    private static @Nullable Member placement(SnapshotMember member, RingState taken) {
+        NodeEntry former = taken.node(NodeId.parse(member.getNode()));
+        return former == null || member.getDatacenter().isEmpty()
+                ? null
+                : new Member(
+                        former.id(),
+                        former.placement().weight(),
+                        member.getDatacenter(),
+                        member.getRack(),
+                        member.getHost());
+    }
 
-private static boolean isUuid(String text) {
+    private static boolean isUuid(String text) {
         return text.matches("[0-9a-f-]{36}");
     }
 

@@ -1,7 +1,5 @@
 package dev.quorate.server.grpc.snapshot;
 
-import dev.quorate.proto.admin.v1.StoreProblem;
-import dev.quorate.server.store.StoreException;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeEntry;
@@ -11,6 +9,7 @@ import dev.quorate.core.ring.Security;
 import dev.quorate.core.snapshot.PartReport;
 import dev.quorate.core.snapshot.SnapshotVerdict;
 import dev.quorate.proto.admin.v1.FinishSnapshotResponse;
+import dev.quorate.proto.admin.v1.StoreProblem;
 import dev.quorate.proto.backup.v1.PartQuorum;
 import dev.quorate.proto.backup.v1.RunFile;
 import dev.quorate.proto.backup.v1.SnapshotList;
@@ -21,6 +20,7 @@ import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.storage.snapshot.PartFiles;
 import dev.quorate.server.storage.snapshot.TakenPart;
+import dev.quorate.server.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -107,10 +107,12 @@ public final class SnapshotCodec {
     }
 
     static SnapshotList readList(Path file) throws IOException {
-        return readable(file.toString(), CheckedJson.read(file, SnapshotList.newBuilder()).build());
-}
+        return readable(
+                file.toString(),
+                CheckedJson.read(file, SnapshotList.newBuilder()).build());
+    }
 
-static SnapshotList readable(String file, SnapshotList list) throws IOException {
+    static SnapshotList readable(String file, SnapshotList list) throws IOException {
         if (!list.getFormat().equals(LIST_FORMAT)) {
             throw new IOException(file + " has the format '" + list.getFormat() + "', and this release reads "
                     + LIST_FORMAT + ". Next: install the release that wrote it");
@@ -134,12 +136,17 @@ static SnapshotList readable(String file, SnapshotList list) throws IOException 
         return ClusterSettings.decode(stored.toByteArray());
     }
 
-public static StoreProblem message(StoreException failure) {
-return StoreProblem.newBuilder().setKind(switch (failure.fault()) {
-case UNAVAILABLE -> StoreProblem.Kind.KIND_UNAVAILABLE;
-case MISSING -> StoreProblem.Kind.KIND_MISSING;
-case DAMAGED -> StoreProblem.Kind.KIND_DAMAGED;
-case REFUSED -> StoreProblem.Kind.KIND_REFUSED;
-}).setCause(failure.finding()).setNextStep(failure.nextStep()).build();
-}
+    public static StoreProblem message(StoreException failure) {
+        return StoreProblem.newBuilder()
+                .setKind(
+                        switch (failure.fault()) {
+                            case UNAVAILABLE -> StoreProblem.Kind.KIND_UNAVAILABLE;
+                            case MISSING -> StoreProblem.Kind.KIND_MISSING;
+                            case DAMAGED -> StoreProblem.Kind.KIND_DAMAGED;
+                            case REFUSED -> StoreProblem.Kind.KIND_REFUSED;
+                        })
+                .setCause(failure.finding())
+                .setNextStep(failure.nextStep())
+                .build();
+    }
 }

@@ -77,8 +77,10 @@ public final class SnapshotGrpcService extends SnapshotServiceGrpc.SnapshotServi
                 core.prepareSnapshot()
                         .thenCompose(prepared -> snapshots.call(() -> {
                             snapshots.begin(new PartName(request.getName(), cluster.node(), request.getId()));
-                            if (request.getForUpload()) { snapshots.folderOf(request.getName()).markForUpload(); }
-return BeginSnapshotResponse.getDefaultInstance();
+                            if (request.getForUpload()) {
+                                snapshots.folderOf(request.getName()).markForUpload();
+                            }
+                            return BeginSnapshotResponse.getDefaultInstance();
                         })));
     }
 

@@ -30,134 +30,199 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Lets {@code kvctl} run jobs on this node's store. No request says where the store is, or which cluster's folder is changed. Runs on the event loop. */
 public final class SnapshotStoreGrpcService extends SnapshotStoreServiceGrpc.SnapshotStoreServiceImplBase {
-private static final Logger LOG = LoggerFactory.getLogger(SnapshotStoreGrpcService.class);
-private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
-private static final Duration BETWEEN_TICKS = Duration.ofMinutes(1);
-private static final int TICKS_PER_LOOKUP = 60;
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStoreGrpcService.class);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
+    private static final Duration BETWEEN_TICKS = Duration.ofMinutes(1);
+    private static final int TICKS_PER_LOOKUP = 60;
 
-private final ClusterSettings cluster;
-private final NodeStore store;
-private final Snapshots snapshots;
-private final ServerContext context;
-private final StoreJobs jobs;
-private final StoredAge age;
-private long ticks;
-private boolean stopped;
+    private final ClusterSettings cluster;
+    private final NodeStore store;
+    private final Snapshots snapshots;
+    private final ServerContext context;
+    private final StoreJobs jobs;
+    private final StoredAge age;
+    private long ticks;
+    private boolean stopped;
 
-public SnapshotStoreGrpcService(ClusterSettings cluster, Optional<StoreSettings> settings, Snapshots snapshots, ServerContext context) {
-this.cluster = cluster;
-this.store = new NodeStore(settings, StoreSettings::bytesPerSecond);
-this.snapshots = snapshots;
-this.context = context;
-this.jobs = new StoreJobs(store, System::nanoTime);
-this.age = new StoredAge(store, cluster.clusterId());
-}
+    public SnapshotStoreGrpcService(
+            ClusterSettings cluster, Optional<StoreSettings> settings, Snapshots snapshots, ServerContext context) {
+        this.cluster = cluster;
+        this.store = new NodeStore(settings, StoreSettings::bytesPerSecond);
+        this.snapshots = snapshots;
+        this.context = context;
+        this.jobs = new StoreJobs(store, System::nanoTime);
+        this.age = new StoredAge(store, cluster.clusterId());
+    }
 
-public void start() {
-store.publish(context.metrics());
-jobs.publish(context.metrics());
-context.metrics().gauge("snapshot_stored_age_seconds", "Age of this cluster's last good snapshot in the store; -1 if none is known", age::seconds);
-age.refresh();
-var unused = context.loop().after(BETWEEN_TICKS, this::tick);
-}
+    public void start() {
+        store.publish(context.metrics());
+        jobs.publish(context.metrics());
+        context.metrics()
+                .gauge(
+                        "snapshot_stored_age_seconds",
+                        "Age of this cluster's last good snapshot in the store; -1 if none is known",
+                        age::seconds);
+        age.refresh();
+        var unused = context.loop().after(BETWEEN_TICKS, this::tick);
+    }
 
-private void tick() {
-if (stopped) { return; }
-jobs.expire();
-if (!jobs.isReserved() && snapshots.hasParts()) { var unused = removeLocalParts(); }
-if (++ticks % TICKS_PER_LOOKUP == 0) { age.refresh(); }
-var unused = context.loop().after(BETWEEN_TICKS, this::tick);
-}
+    private void tick() {
+        if (stopped) {
+            return;
+        }
+        jobs.expire();
+        if (!jobs.isReserved() && snapshots.hasParts()) {
+            var unused = removeLocalParts();
+        }
+        if (++ticks % TICKS_PER_LOOKUP == 0) {
+            age.refresh();
+        }
+        var unused = context.loop().after(BETWEEN_TICKS, this::tick);
+    }
 
-public void stop() { stopped = true; jobs.cancelAll(); store.close(); }
+    public void stop() {
+        stopped = true;
+        jobs.cancelAll();
+        store.close();
+    }
 
-@Override public void reserveStore(ReserveStoreRequest request, StreamObserver<ReserveStoreResponse> observer) {
-String command = request.getCommand();
-if (!isId("command", command, observer)) { return; }
-boolean before = jobs.isReservedBy(command);
-if (request.getRelease()) { jobs.release(command); age.refresh(); }
-boolean reserved = !request.getRelease() && jobs.reserve(command);
-ReserveStoreResponse response = ReserveStoreResponse.newBuilder().setReserved(reserved).build();
-if (reserved != before || !jobs.isReserved()) { answer(observer, removeLocalParts().thenApply(removed -> response)); } else { Answers.send(observer, response); }
-}
+    @Override
+    public void reserveStore(ReserveStoreRequest request, StreamObserver<ReserveStoreResponse> observer) {
+        String command = request.getCommand();
+        if (!isId("command", command, observer)) {
+            return;
+        }
+        boolean before = jobs.isReservedBy(command);
+        if (request.getRelease()) {
+            jobs.release(command);
+            age.refresh();
+        }
+        boolean reserved = !request.getRelease() && jobs.reserve(command);
+        ReserveStoreResponse response =
+                ReserveStoreResponse.newBuilder().setReserved(reserved).build();
+        if (reserved != before || !jobs.isReserved()) {
+            answer(observer, removeLocalParts().thenApply(removed -> response));
+        } else {
+            Answers.send(observer, response);
+        }
+    }
 
-/** Never fails, since the next tick tries again. */
-private CompletionStage<Boolean> removeLocalParts() {
-return snapshots.call(() -> { snapshots.removeThoseForUpload(); return true; }).exceptionally(failure -> {
-LOG.warn("cannot delete the local part of an upload: {}", failure.toString());
-return false;
-});
-}
+    /** Never fails, since the next tick tries again. */
+    private CompletionStage<Boolean> removeLocalParts() {
+        return snapshots
+                .call(() -> {
+                    snapshots.removeThoseForUpload();
+                    return true;
+                })
+                .exceptionally(failure -> {
+                    LOG.warn("cannot delete the local part of an upload: {}", failure.toString());
+                    return false;
+                });
+    }
 
-@Override public void renewStore(RenewStoreRequest request, StreamObserver<RenewStoreResponse> observer) {
-jobs.renew(request.getCommand());
-Answers.send(observer, RenewStoreResponse.getDefaultInstance());
-}
+    @Override
+    public void renewStore(RenewStoreRequest request, StreamObserver<RenewStoreResponse> observer) {
+        jobs.renew(request.getCommand());
+        Answers.send(observer, RenewStoreResponse.getDefaultInstance());
+    }
 
-@Override public void startStoreJob(StartStoreJobRequest request, StreamObserver<StartStoreJobResponse> observer) {
-if (!isId("id", request.getId(), observer) || !isId("command", request.getCommand(), observer)) { return; }
-StartStoreJobResponse.Builder response = StartStoreJobResponse.newBuilder();
-try {
-if (!(request.hasList() || request.hasInspect() || request.hasVerify() || jobs.isReservedBy(request.getCommand()))) {
-throw StoreException.unavailable("it is not reserved for this command: it has restarted, or another command has taken over", "run the command again");
-}
-jobs.start(request.getId(), request.getCommand(), session -> work(request, session));
-} catch (StoreException refused) { response.setProblem(SnapshotCodec.message(refused)); }
-Answers.send(observer, response.build());
-}
+    @Override
+    public void startStoreJob(StartStoreJobRequest request, StreamObserver<StartStoreJobResponse> observer) {
+        if (!isId("id", request.getId(), observer) || !isId("command", request.getCommand(), observer)) {
+            return;
+        }
+        StartStoreJobResponse.Builder response = StartStoreJobResponse.newBuilder();
+        try {
+            if (!(request.hasList()
+                    || request.hasInspect()
+                    || request.hasVerify()
+                    || jobs.isReservedBy(request.getCommand()))) {
+                throw StoreException.unavailable(
+                        "it is not reserved for this command: it has restarted, or another command has taken over",
+                        "run the command again");
+            }
+            jobs.start(request.getId(), request.getCommand(), session -> work(request, session));
+        } catch (StoreException refused) {
+            response.setProblem(SnapshotCodec.message(refused));
+        }
+        Answers.send(observer, response.build());
+    }
 
-/** On the thread of the job. */
-private StoreJobResult work(StartStoreJobRequest request, StoreSession session) throws IOException {
-ClusterShelf shelf = new ClusterShelf(session, cluster.clusterId());
-StoreJobResult.Builder result = StoreJobResult.newBuilder();
-return switch (request.getJobCase()) {
-case LIST -> result.setListing(new StoreCatalog(session).listing()).build();
-case PREPARE -> result.setSeries(prepare(shelf, request.getPrepare())).build();
-case UPLOAD -> result.setSentBytes(upload(shelf, request.getUpload())).build();
-case COMPLETE -> shelf.complete(request.getComplete().getTarget(), request.getComplete().getUnsafe(), Instant.now());
-case INSPECT -> inspect(session, request.getInspect());
-case VERIFY -> verify(session, request.getVerify());
-case REMOVE -> result.setSnapshot(shelf.remove(request.getRemove())).build();
-case JOB_NOT_SET -> throw StoreException.refused("it does not know that job", "use the kvctl of the node's release");
-};
-}
+    /** On the thread of the job. */
+    private StoreJobResult work(StartStoreJobRequest request, StoreSession session) throws IOException {
+        ClusterShelf shelf = new ClusterShelf(session, cluster.clusterId());
+        StoreJobResult.Builder result = StoreJobResult.newBuilder();
+        return switch (request.getJobCase()) {
+            case LIST -> result.setListing(new StoreCatalog(session).listing()).build();
+            case PREPARE ->
+                result.setSeries(prepare(shelf, request.getPrepare())).build();
+            case UPLOAD ->
+                result.setSentBytes(upload(shelf, request.getUpload())).build();
+            case COMPLETE ->
+                shelf.complete(
+                        request.getComplete().getTarget(), request.getComplete().getUnsafe(), Instant.now());
+            case INSPECT -> inspect(session, request.getInspect());
+            case VERIFY -> verify(session, request.getVerify());
+            case REMOVE -> result.setSnapshot(shelf.remove(request.getRemove())).build();
+            case JOB_NOT_SET ->
+                throw StoreException.refused("it does not know that job", "use the kvctl of the node's release");
+        };
+    }
 
-private static String prepare(ClusterShelf shelf, StartStoreJobRequest.PrepareJob job) throws IOException {
-return shelf.prepare(job.getName(), job.hasKeep() ? Duration.ofSeconds(job.getKeep().getSeconds()) : null, Instant.now());
-}
+    private static String prepare(ClusterShelf shelf, StartStoreJobRequest.PrepareJob job) throws IOException {
+        return shelf.prepare(
+                job.getName(), job.hasKeep() ? Duration.ofSeconds(job.getKeep().getSeconds()) : null, Instant.now());
+    }
 
-private long upload(ClusterShelf shelf, UploadTarget target) throws IOException {
-PartName name = new PartName(target.getName(), cluster.node(), target.getId());
-return new PartUpload(shelf.store(), shelf.seriesOf(target), name, snapshots.folderOf(name.snapshot()).path()).run();
-}
+    private long upload(ClusterShelf shelf, UploadTarget target) throws IOException {
+        PartName name = new PartName(target.getName(), cluster.node(), target.getId());
+        return new PartUpload(
+                        shelf.store(),
+                        shelf.seriesOf(target),
+                        name,
+                        snapshots.folderOf(name.snapshot()).path())
+                .run();
+    }
 
-private StoreJobResult inspect(StoreSession session, StartStoreJobRequest.PartsJob job) throws IOException {
-StoreCatalog.ChosenSnapshot chosen = find(session, job.getChoice());
-return StoredParts.inspect(session, chosen.series(), chosen.place(), job.getNodesList()).result().setSnapshot(chosen.series().message(session, chosen.snapshot())).build();
-}
+    private StoreJobResult inspect(StoreSession session, StartStoreJobRequest.PartsJob job) throws IOException {
+        StoreCatalog.ChosenSnapshot chosen = find(session, job.getChoice());
+        return StoredParts.inspect(session, chosen.series(), chosen.place(), job.getNodesList())
+                .result()
+                .setSnapshot(chosen.series().message(session, chosen.snapshot()))
+                .build();
+    }
 
-private StoreJobResult verify(StoreSession session, StartStoreJobRequest.PartsJob job) throws IOException {
-StoredPlace place = find(session, job.getChoice()).place();
-StoreJobResult.Builder result = StoreJobResult.newBuilder();
-for (String node : job.getNodesList()) { result.addParts(new PartVerification(session, place, node).run(cluster.clusterId())); }
-return result.build();
-}
+    private StoreJobResult verify(StoreSession session, StartStoreJobRequest.PartsJob job) throws IOException {
+        StoredPlace place = find(session, job.getChoice()).place();
+        StoreJobResult.Builder result = StoreJobResult.newBuilder();
+        for (String node : job.getNodesList()) {
+            result.addParts(new PartVerification(session, place, node).run(cluster.clusterId()));
+        }
+        return result.build();
+    }
 
-private StoreCatalog.ChosenSnapshot find(StoreSession session, SnapshotChoice choice) throws IOException {
-return new StoreCatalog(session).find(choice.getSnapshot(), choice.getClusterId(), cluster.clusterId());
-}
+    private StoreCatalog.ChosenSnapshot find(StoreSession session, SnapshotChoice choice) throws IOException {
+        return new StoreCatalog(session).find(choice.getSnapshot(), choice.getClusterId(), cluster.clusterId());
+    }
 
-@Override public void awaitStoreJob(AwaitStoreJobRequest request, StreamObserver<AwaitStoreJobResponse> observer) { answer(observer, jobs.await(request.getId(), LONGEST_WAIT)); }
+    @Override
+    public void awaitStoreJob(AwaitStoreJobRequest request, StreamObserver<AwaitStoreJobResponse> observer) {
+        answer(observer, jobs.await(request.getId(), LONGEST_WAIT));
+    }
 
-private static boolean isId(String field, String value, StreamObserver<?> observer) {
-boolean valid = value.matches(PartName.ID);
-if (!valid) { Answers.invalid(observer, field, "must be 16 hexadecimal digits in lower case"); }
-return valid;
-}
+    private static boolean isId(String field, String value, StreamObserver<?> observer) {
+        boolean valid = value.matches(PartName.ID);
+        if (!valid) {
+            Answers.invalid(observer, field, "must be 16 hexadecimal digits in lower case");
+        }
+        return valid;
+    }
 
-private <T> void answer(StreamObserver<T> observer, CompletionStage<T> response) {
-NettyEventLoop.escalateErrorOf(response.thenAcceptAsync(given -> Answers.send(observer, given), context.loop()));
-}
+    private <T> void answer(StreamObserver<T> observer, CompletionStage<T> response) {
+        NettyEventLoop.escalateErrorOf(
+                response.thenAcceptAsync(given -> Answers.send(observer, given), context.loop()));
+    }
 }

@@ -1,10 +1,10 @@
 package dev.quorate.server.storage.snapshot;
 
-import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.lmdb.TablesCopy;
 import dev.quorate.server.storage.runs.RunFolder;
+import dev.quorate.server.system.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -45,13 +45,19 @@ public record PartFolder(Path path) {
     }
 
     /** Such a part goes when its upload has ended in any way, or failed uploads would fill the disk. */
-public void markForUpload() throws IOException { DurableFile.write(uploadMark(), new byte[0]); }
+    public void markForUpload() throws IOException {
+        DurableFile.write(uploadMark(), new byte[0]);
+    }
 
-boolean isForUpload() { return Files.exists(uploadMark()); }
+    boolean isForUpload() {
+        return Files.exists(uploadMark());
+    }
 
-private Path uploadMark() { return path.resolve(name() + ".upload"); }
+    private Path uploadMark() {
+        return path.resolve(name() + ".upload");
+    }
 
-boolean isFinished() throws IOException {
+    boolean isFinished() throws IOException {
         return !lists().isEmpty();
     }
 

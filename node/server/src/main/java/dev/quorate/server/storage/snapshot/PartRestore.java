@@ -58,9 +58,11 @@ public final class PartRestore implements AutoCloseable {
     }
 
     /** For a node that has fetched its part while its empty storage was open: {@link #begin} will discard that storage. */
-public static void claim(Path directory) throws IOException { DurableFile.write(directory.resolve(MARK), new byte[0]); }
+    public static void claim(Path directory) throws IOException {
+        DurableFile.write(directory.resolve(MARK), new byte[0]);
+    }
 
-/** Refuses a directory with any file of a node, unless an unfinished restore has left it there. Snapshots may stay. */
+    /** Refuses a directory with any file of a node, unless an unfinished restore has left it there. Snapshots may stay. */
     public static void requireEmpty(Path directory) throws IOException {
         List<Path> found = isUnderWay(directory) ? List.of() : FormerData.filesOfNode(directory);
         if (!found.isEmpty()) {

@@ -101,9 +101,11 @@ public final class Snapshots {
     }
 
     /** From any thread. It may be some seconds behind. */
-public boolean hasParts() { return count > 0; }
+    public boolean hasParts() {
+        return count > 0;
+    }
 
-public void publish(Metrics metrics) {
+    public void publish(Metrics metrics) {
         metrics.gauge("storage_snapshots", "Snapshots of which this node has a part", () -> count);
         metrics.gauge("storage_snapshot_bytes", "Disk space that only snapshots keep", room::snapshotBytes);
     }
@@ -243,11 +245,15 @@ public void publish(Metrics metrics) {
     }
 
     /** Removes the parts that were taken for an upload, finished or not. */
-public void removeThoseForUpload() throws IOException, InterruptedException {
-for (PartFolder part : PartFolder.allIn(folder)) { if (part.isForUpload()) { remove(part.name()); } }
-}
+    public void removeThoseForUpload() throws IOException, InterruptedException {
+        for (PartFolder part : PartFolder.allIn(folder)) {
+            if (part.isForUpload()) {
+                remove(part.name());
+            }
+        }
+    }
 
-private void discardUnfinished() throws IOException, InterruptedException {
+    private void discardUnfinished() throws IOException, InterruptedException {
         PartCopy copy = unfinished;
         if (copy != null) {
             copy.cancel();

@@ -1,5 +1,8 @@
 package dev.quorate.server.grpc.snapshot;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.proto.admin.v1.SnapshotInStore;
 import dev.quorate.proto.admin.v1.UploadTarget;
 import dev.quorate.server.storage.FileTree;
@@ -12,160 +15,189 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** What the store keeps, and what it lets go. */
 class ClusterShelfTest extends ShelfFixture {
-@Test void threeMonthsKeepEverySnapshotForItsTimeInAFewSeries() throws IOException {
-StoredPlace byHand = store("by-hand", null, 0, NODES);
-StoredPlace yearly = store("yearly", Duration.ofDays(365), 0, NODES);
-Map<Integer, StoredPlace> nights = new TreeMap<>();
-for (int day = 0; day <= 92; day += 4) {
-nights.put(day, night(day));
+    @Test
+    void threeMonthsKeepEverySnapshotForItsTimeInAFewSeries() throws IOException {
+        StoredPlace byHand = store("by-hand", null, 0, NODES);
+        StoredPlace yearly = store("yearly", Duration.ofDays(365), 0, NODES);
+        Map<Integer, StoredPlace> nights = new TreeMap<>();
+        for (int day = 0; day <= 92; day += 4) {
+            nights.put(day, night(day));
 
-assertThat(sentBytes > StoredPlace.bytesOf(model)).as("all is sent on day %d", day).isEqualTo(day % 8 == 0);
-assertThat(names()).contains("day" + Math.max(0, day - 12)).doesNotContain("day" + (day - 20));
-assertThat(session().list(OURS).folders()).hasSizeLessThanOrEqualTo(5);
-}
-for (StoredPlace kept : List.of(byHand, yearly, nights.get(80), nights.get(92))) { assertSound(kept); }
-}
+            assertThat(sentBytes > StoredPlace.bytesOf(model))
+                    .as("all is sent on day %d", day)
+                    .isEqualTo(day % 8 == 0);
+            assertThat(names()).contains("day" + Math.max(0, day - 12)).doesNotContain("day" + (day - 20));
+            assertThat(session().list(OURS).folders()).hasSizeLessThanOrEqualTo(5);
+        }
+        for (StoredPlace kept : List.of(byHand, yearly, nights.get(80), nights.get(92))) {
+            assertSound(kept);
+        }
+    }
 
-@Test void theJobOfAnEmptyClusterLeavesTheSnapshotsOfTheLostOne() throws IOException {
-StoredPlace last = night(0);
-var before = FileTree.sizes(root.resolve(OURS));
-cluster = OTHER;
-for (int day : List.of(0, 30, 60, 90)) { night(day); }
+    @Test
+    void theJobOfAnEmptyClusterLeavesTheSnapshotsOfTheLostOne() throws IOException {
+        StoredPlace last = night(0);
+        var before = FileTree.sizes(root.resolve(OURS));
+        cluster = OTHER;
+        for (int day : List.of(0, 30, 60, 90)) {
+            night(day);
+        }
 
-assertThatThrownBy(() -> shelf().remove("day0")).hasMessageContaining("has no complete snapshot day0 of cluster " + OTHER);
-assertThatThrownBy(() -> shelf().remove(last.id())).isInstanceOf(StoreException.class);
-assertThat(names()).containsExactly("day0", "day60", "day90");
-assertSound(last);
-assertThat(FileTree.sizes(root.resolve(OURS))).isEqualTo(before);
-}
+        assertThatThrownBy(() -> shelf().remove("day0"))
+                .hasMessageContaining("has no complete snapshot day0 of cluster " + OTHER);
+        assertThatThrownBy(() -> shelf().remove(last.id())).isInstanceOf(StoreException.class);
+        assertThat(names()).containsExactly("day0", "day60", "day90");
+        assertSound(last);
+        assertThat(FileTree.sizes(root.resolve(OURS))).isEqualTo(before);
+    }
 
-@Test void oneClockThatIsYearsAheadExpiresNothing() throws IOException {
-for (int day : List.of(0, 7, 8)) { night(day); }
-UploadTarget target = prepare("wrong", TWO_WEEKS, 4000);
-upload(target, 4000, NODES.subList(0, 1));
-upload(target, 9, NODES.subList(1, 3));
+    @Test
+    void oneClockThatIsYearsAheadExpiresNothing() throws IOException {
+        for (int day : List.of(0, 7, 8)) {
+            night(day);
+        }
+        UploadTarget target = prepare("wrong", TWO_WEEKS, 4000);
+        upload(target, 4000, NODES.subList(0, 1));
+        upload(target, 9, NODES.subList(1, 3));
 
-assertThat(shelf().complete(target, false, day(4000)).getPrunedList()).isEmpty();
-assertThat(shelf().lastStored()).contains(day(9));
-assertThat(night(10).series()).doesNotEndWith(target.getSeries());
-}
+        assertThat(shelf().complete(target, false, day(4000)).getPrunedList()).isEmpty();
+        assertThat(shelf().lastStored()).contains(day(9));
+        assertThat(night(10).series()).doesNotEndWith(target.getSeries());
+    }
 
-@Test void neitherDoesOneOfOnlyTwoClocks() throws IOException {
-night(0);
-night(7);
-UploadTarget target = prepare("wrong", TWO_WEEKS, 4000);
-upload(target, 4000, List.of("n1"));
-upload(target, 8, List.of("n2"));
-shelf().complete(target, false, day(4000));
+    @Test
+    void neitherDoesOneOfOnlyTwoClocks() throws IOException {
+        night(0);
+        night(7);
+        UploadTarget target = prepare("wrong", TWO_WEEKS, 4000);
+        upload(target, 4000, List.of("n1"));
+        upload(target, 8, List.of("n2"));
+        shelf().complete(target, false, day(4000));
 
-assertThat(names()).containsExactly("day0", "day7", "wrong");
-}
+        assertThat(names()).containsExactly("day0", "day7", "wrong");
+    }
 
-@Test void failedNightsDoNotPileUpAndTheirSeriesCanBeRemoved() throws IOException {
-StoredPlace good = night(0);
-upload(prepare("failed", TWO_WEEKS, 7), 7, List.of("n1"));
-UploadTarget again = prepare("again", TWO_WEEKS, 8);
+    @Test
+    void failedNightsDoNotPileUpAndTheirSeriesCanBeRemoved() throws IOException {
+        StoredPlace good = night(0);
+        upload(prepare("failed", TWO_WEEKS, 7), 7, List.of("n1"));
+        UploadTarget again = prepare("again", TWO_WEEKS, 8);
 
-assertThat(session().list(OURS + "/" + again.getSeries() + "/n1").files()).isEmpty();
-assertThat(names()).containsExactly("day0", again.getSeries());
-shelf().remove(again.getSeries());
-assertThat(session().list(OURS).folders()).hasSize(1);
-assertSound(good);
-}
+        assertThat(session().list(OURS + "/" + again.getSeries() + "/n1").files())
+                .isEmpty();
+        assertThat(names()).containsExactly("day0", again.getSeries());
+        shelf().remove(again.getSeries());
+        assertThat(session().list(OURS).folders()).hasSize(1);
+        assertSound(good);
+    }
 
-@Test void theLastTwoSeriesStayWhateverAllClocksSay() throws IOException {
-StoredPlace previous = night(0);
-for (int day : List.of(4000, 8000, -4000, 1, 12_000)) {
-StoredPlace latest = night(day);
+    @Test
+    void theLastTwoSeriesStayWhateverAllClocksSay() throws IOException {
+        StoredPlace previous = night(0);
+        for (int day : List.of(4000, 8000, -4000, 1, 12_000)) {
+            StoredPlace latest = night(day);
 
-assertSound(previous);
-assertSound(latest);
-assertThat(shelf().lastStored()).contains(day(day));
-previous = latest;
-}
-}
+            assertSound(previous);
+            assertSound(latest);
+            assertThat(shelf().lastStored()).contains(day(day));
+            previous = latest;
+        }
+    }
 
-@Test void unsafeDamagedAndVanishedSnapshotsReplaceNoGoodOne() throws IOException {
-StoredPlace good = night(0);
-store("unsafe", TWO_WEEKS, 20, List.of("n1"));
-StoredPlace rotten = night(40);
-flip(run(rotten, "n1"), 9000);
-assertThat(verify(rotten, "n1")).isNotEmpty();
-assertThat(shelf().lastStored()).contains(day(0));
-Files.delete(run(night(60), "n2"));
-night(80);
-assertSound(good);
+    @Test
+    void unsafeDamagedAndVanishedSnapshotsReplaceNoGoodOne() throws IOException {
+        StoredPlace good = night(0);
+        store("unsafe", TWO_WEEKS, 20, List.of("n1"));
+        StoredPlace rotten = night(40);
+        flip(run(rotten, "n1"), 9000);
+        assertThat(verify(rotten, "n1")).isNotEmpty();
+        assertThat(shelf().lastStored()).contains(day(0));
+        Files.delete(run(night(60), "n2"));
+        night(80);
+        assertSound(good);
 
-night(100);
-assertThat(names()).containsExactly("day80", "day100");
-}
+        night(100);
+        assertThat(names()).containsExactly("day80", "day100");
+    }
 
-@Test void aSeriesIsAsLateAsItsLastSnapshot() throws IOException {
-night(0);
-store("one", null, 1, NODES);
-store("two", null, 2, NODES);
-StoredPlace lastGood = night(3);
-store("unsafe", TWO_WEEKS, 30, List.of("n1"));
+    @Test
+    void aSeriesIsAsLateAsItsLastSnapshot() throws IOException {
+        night(0);
+        store("one", null, 1, NODES);
+        store("two", null, 2, NODES);
+        StoredPlace lastGood = night(3);
+        store("unsafe", TWO_WEEKS, 30, List.of("n1"));
 
-assertSound(lastGood);
-}
+        assertSound(lastGood);
+    }
 
-@Test void twoJobsAtOnceBothEndWhole() throws IOException {
-night(0);
-night(10);
-UploadTarget slow = prepare("slow", TWO_WEEKS, 30);
-UploadTarget fast = prepare("fast", TWO_WEEKS, 30);
-upload(slow, 30, List.of("n1"));
-upload(fast, 30, NODES);
-assertThat(shelf().complete(fast, false, day(30)).getPrunedList()).containsExactly("day0");
-upload(slow, 30, List.of("n2"));
-shelf().complete(slow, false, day(30));
+    @Test
+    void twoJobsAtOnceBothEndWhole() throws IOException {
+        night(0);
+        night(10);
+        UploadTarget slow = prepare("slow", TWO_WEEKS, 30);
+        UploadTarget fast = prepare("fast", TWO_WEEKS, 30);
+        upload(slow, 30, List.of("n1"));
+        upload(fast, 30, NODES);
+        assertThat(shelf().complete(fast, false, day(30)).getPrunedList()).containsExactly("day0");
+        upload(slow, 30, List.of("n2"));
+        shelf().complete(slow, false, day(30));
 
-assertThat(names()).containsExactly("day10", "fast", "slow");
-for (String name : names()) { assertSound(new StoreCatalog(session()).find(name, "", "").place()); }
-}
+        assertThat(names()).containsExactly("day10", "fast", "slow");
+        for (String name : names()) {
+            assertSound(new StoreCatalog(session()).find(name, "", "").place());
+        }
+    }
 
-@Test void tooFewPartsCompleteAndPruneNothingAndTheNextAttemptUsesTheirRuns() throws IOException {
-night(0);
-night(10);
-UploadTarget first = prepare("friday", null, 50);
-upload(first, 50, List.of("n3"));
-Path piece = Files.createFile(root.resolve(OURS + "/" + first.getSeries() + "/n3/runs/abandoned.piece"));
+    @Test
+    void tooFewPartsCompleteAndPruneNothingAndTheNextAttemptUsesTheirRuns() throws IOException {
+        night(0);
+        night(10);
+        UploadTarget first = prepare("friday", null, 50);
+        upload(first, 50, List.of("n3"));
+        Path piece = Files.createFile(root.resolve(OURS + "/" + first.getSeries() + "/n3/runs/abandoned.piece"));
 
-assertThat(shelf().complete(first, false, day(50)).getIncompleteBucketsList()).containsExactly("default");
-assertThat(listed()).extracting(SnapshotInStore::getState).containsExactly(SnapshotInStore.State.STATE_COMPLETE, SnapshotInStore.State.STATE_COMPLETE, SnapshotInStore.State.STATE_INCOMPLETE);
+        assertThat(shelf().complete(first, false, day(50)).getIncompleteBucketsList())
+                .containsExactly("default");
+        assertThat(listed())
+                .extracting(SnapshotInStore::getState)
+                .containsExactly(
+                        SnapshotInStore.State.STATE_COMPLETE,
+                        SnapshotInStore.State.STATE_COMPLETE,
+                        SnapshotInStore.State.STATE_INCOMPLETE);
 
-StoredPlace second = store("friday", null, 51, NODES);
-assertThat(sentBytes).isLessThan(StoredPlace.bytesOf(model));
-assertThat(verify(second, "n3")).isEmpty();
-assertThat(piece).doesNotExist();
-assertThatThrownBy(() -> prepare("friday", TWO_WEEKS, 52)).hasMessageContaining("has a snapshot friday");
-}
+        StoredPlace second = store("friday", null, 51, NODES);
+        assertThat(sentBytes).isLessThan(StoredPlace.bytesOf(model));
+        assertThat(verify(second, "n3")).isEmpty();
+        assertThat(piece).doesNotExist();
+        assertThatThrownBy(() -> prepare("friday", TWO_WEEKS, 52)).hasMessageContaining("has a snapshot friday");
+    }
 
-@Test void aRemovalLeavesSharedRunsAndCanBeRepeated() throws IOException {
-night(0);
-StoredPlace second = night(1);
-Files.delete(root.resolve(store("half-removed", null, 2, NODES).marker()));
+    @Test
+    void aRemovalLeavesSharedRunsAndCanBeRepeated() throws IOException {
+        night(0);
+        StoredPlace second = night(1);
+        Files.delete(root.resolve(store("half-removed", null, 2, NODES).marker()));
 
-store("half-removed", TWO_WEEKS, 2, NODES);
-shelf().remove("day0");
-assertSound(second);
-shelf().remove(second.id());
-shelf().remove("half-removed");
-assertThat(root.resolve(OURS)).isEmptyDirectory();
-}
+        store("half-removed", TWO_WEEKS, 2, NODES);
+        shelf().remove("day0");
+        assertSound(second);
+        shelf().remove(second.id());
+        shelf().remove("half-removed");
+        assertThat(root.resolve(OURS)).isEmptyDirectory();
+    }
 
-@Test void aSeriesWithAnUnreadableMarkerIsNeverPruned() throws IOException {
-StoredPlace first = night(0);
-flip(root.resolve(first.marker()), 20);
-night(20);
-night(40);
+    @Test
+    void aSeriesWithAnUnreadableMarkerIsNeverPruned() throws IOException {
+        StoredPlace first = night(0);
+        flip(root.resolve(first.marker()), 20);
+        night(20);
+        night(40);
 
-assertSound(first);
-assertThat(listed().get(0).getState()).isEqualTo(SnapshotInStore.State.STATE_DAMAGED);
-}
+        assertSound(first);
+        assertThat(listed().get(0).getState()).isEqualTo(SnapshotInStore.State.STATE_DAMAGED);
+    }
 }

@@ -1,9 +1,12 @@
 package dev.quorate.server.grpc.snapshot;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.core.model.NodeId;
 import dev.quorate.proto.admin.v1.SnapshotInStore;
 import dev.quorate.proto.admin.v1.StoreJobResult;
 import dev.quorate.proto.admin.v1.UploadTarget;
+import dev.quorate.proto.backup.v1.PartQuorum;
 import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.server.grpc.ProtoValues;
@@ -26,93 +29,138 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.quorate.proto.backup.v1.PartQuorum;
 
 /** A store in a folder, and three members that upload the real files of an archived part to it, on any day. Two parts suffice. */
 abstract class ShelfFixture {
-static final String OURS = "aaaaaaaa-0000-0000-0000-000000000000";
-static final String OTHER = "bbbbbbbb-0000-0000-0000-000000000000";
-static final List<String> NODES = List.of("n1", "n2", "n3");
-static final Duration TWO_WEEKS = Duration.ofDays(14);
+    static final String OURS = "aaaaaaaa-0000-0000-0000-000000000000";
+    static final String OTHER = "bbbbbbbb-0000-0000-0000-000000000000";
+    static final List<String> NODES = List.of("n1", "n2", "n3");
+    static final Duration TWO_WEEKS = Duration.ofDays(14);
 
-@TempDir Path folder;
+    @TempDir
+    Path folder;
 
-Path root;
-Path part;
-SnapshotList model;
-String cluster = OURS;
-long sentBytes;
+    Path root;
+    Path part;
+    SnapshotList model;
+    String cluster = OURS;
+    long sentBytes;
 
-private NodeStore store;
-private long ids;
+    private NodeStore store;
+    private long ids;
 
-@BeforeEach void unpack() throws Exception {
-root = Files.createDirectory(folder.resolve("store"));
-part = unzip("format-1.zip").resolve("n1/data/snapshots/friday");
-model = SnapshotCodec.readList(new PartFolder(part).lists().get(0));
-store = storeIn(root);
-}
+    @BeforeEach
+    void unpack() throws Exception {
+        root = Files.createDirectory(folder.resolve("store"));
+        part = unzip("format-1.zip").resolve("n1/data/snapshots/friday");
+        model = SnapshotCodec.readList(new PartFolder(part).lists().get(0));
+        store = storeIn(root);
+    }
 
-static NodeStore storeIn(Path root) {
-return new NodeStore(Optional.of(new StoreSettings(root.toString(), Optional.empty(), Optional.empty(), Optional.empty(), 1 << 30, 1 << 30, Patience.LIMIT)), StoreSettings::bytesPerSecond);
-}
+    static NodeStore storeIn(Path root) {
+        return new NodeStore(
+                Optional.of(new StoreSettings(
+                        root.toString(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        1 << 30,
+                        1 << 30,
+                        Patience.LIMIT)),
+                StoreSettings::bytesPerSecond);
+    }
 
-Path unzip(String archive) throws Exception {
-Path target = folder.resolve(archive);
-try (FileSystem zip = FileSystems.newFileSystem(Path.of(getClass().getResource("/snapshots/" + archive).toURI())); Stream<Path> files = Files.walk(zip.getPath("/"))) {
-for (Path file : files.toList()) { Files.copy(file, Path.of(target + file.toString())); }
-}
-return target;
-}
+    Path unzip(String archive) throws Exception {
+        Path target = folder.resolve(archive);
+        try (FileSystem zip = FileSystems.newFileSystem(
+                        Path.of(getClass().getResource("/snapshots/" + archive).toURI()));
+                Stream<Path> files = Files.walk(zip.getPath("/"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, Path.of(target + file.toString()));
+            }
+        }
+        return target;
+    }
 
-StoreSession session() { return store.session(); }
+    StoreSession session() {
+        return store.session();
+    }
 
-ClusterShelf shelf() { return new ClusterShelf(session(), cluster); }
+    ClusterShelf shelf() {
+        return new ClusterShelf(session(), cluster);
+    }
 
-static Instant day(int number) { return Instant.parse("2031-01-01T03:00:00Z").plus(Duration.ofDays(number)); }
+    static Instant day(int number) {
+        return Instant.parse("2031-01-01T03:00:00Z").plus(Duration.ofDays(number));
+    }
 
-UploadTarget prepare(String name, @Nullable Duration keep, int day) throws IOException {
-return UploadTarget.newBuilder().setName(name).setId("%016x".formatted(++ids)).setSeries(shelf().prepare(name, keep, day(day))).build();
-}
+    UploadTarget prepare(String name, @Nullable Duration keep, int day) throws IOException {
+        return UploadTarget.newBuilder()
+                .setName(name)
+                .setId("%016x".formatted(++ids))
+                .setSeries(shelf().prepare(name, keep, day(day)))
+                .build();
+    }
 
-void upload(UploadTarget target, int day, List<String> nodes) throws IOException {
-for (String node : nodes) {
-PartName name = new PartName(target.getName(), NodeId.parse(node), target.getId());
-SnapshotList.Builder list = model.toBuilder().setNode(node).setClusterId(cluster).setTime(ProtoValues.timestamp(day(day).toEpochMilli()))
-.clearQuorums().addQuorums(PartQuorum.newBuilder().addAllNodes(NODES).setNeeded(2).addBuckets("default"));
-list.getSnapshotBuilder().setName(target.getName()).setId(target.getId());
-list.getTablesBuilder().setPath(name.tables());
-Files.createLink(part.resolve(name.tables()), part.resolve(model.getTables().getPath()));
-Files.write(part.resolve(name.list()), CheckedJson.bytesOf(list.build()));
-sentBytes = new PartUpload(session(), shelf().seriesOf(target), name, part).run();
-}
-}
+    void upload(UploadTarget target, int day, List<String> nodes) throws IOException {
+        for (String node : nodes) {
+            PartName name = new PartName(target.getName(), NodeId.parse(node), target.getId());
+            SnapshotList.Builder list = model.toBuilder()
+                    .setNode(node)
+                    .setClusterId(cluster)
+                    .setTime(ProtoValues.timestamp(day(day).toEpochMilli()))
+                    .clearQuorums()
+                    .addQuorums(PartQuorum.newBuilder()
+                            .addAllNodes(NODES)
+                            .setNeeded(2)
+                            .addBuckets("default"));
+            list.getSnapshotBuilder().setName(target.getName()).setId(target.getId());
+            list.getTablesBuilder().setPath(name.tables());
+            Files.createLink(
+                    part.resolve(name.tables()), part.resolve(model.getTables().getPath()));
+            Files.write(part.resolve(name.list()), CheckedJson.bytesOf(list.build()));
+            sentBytes = new PartUpload(session(), shelf().seriesOf(target), name, part).run();
+        }
+    }
 
-StoredPlace store(String name, @Nullable Duration keep, int day, List<String> nodes) throws IOException {
-UploadTarget target = prepare(name, keep, day);
-upload(target, day, nodes);
-StoreJobResult result = shelf().complete(target, nodes.size() < 2, day(day));
-assertThat(result.hasSnapshot() && !result.hasPruningProblem()).as("%s", result).isTrue();
-return new StoredPlace(cluster + "/" + target.getSeries(), name, target.getId());
-}
+    StoredPlace store(String name, @Nullable Duration keep, int day, List<String> nodes) throws IOException {
+        UploadTarget target = prepare(name, keep, day);
+        upload(target, day, nodes);
+        StoreJobResult result = shelf().complete(target, nodes.size() < 2, day(day));
+        assertThat(result.hasSnapshot() && !result.hasPruningProblem())
+                .as("%s", result)
+                .isTrue();
+        return new StoredPlace(cluster + "/" + target.getSeries(), name, target.getId());
+    }
 
-/** With the fewest parts that suffice. */
-StoredPlace night(int day) throws IOException { return store("day" + day, TWO_WEEKS, day, NODES.subList(0, 2)); }
+    /** With the fewest parts that suffice. */
+    StoredPlace night(int day) throws IOException {
+        return store("day" + day, TWO_WEEKS, day, NODES.subList(0, 2));
+    }
 
-List<SnapshotInStore> listed() throws IOException { return new StoreCatalog(session()).listing().getSnapshotsList(); }
+    List<SnapshotInStore> listed() throws IOException {
+        return new StoreCatalog(session()).listing().getSnapshotsList();
+    }
 
-List<String> names() throws IOException { return listed().stream().map(SnapshotInStore::getName).toList(); }
+    List<String> names() throws IOException {
+        return listed().stream().map(SnapshotInStore::getName).toList();
+    }
 
-Path run(StoredPlace place, String node) { return root.resolve(place.file(node, model.getRuns(0).getPath())); }
+    Path run(StoredPlace place, String node) {
+        return root.resolve(place.file(node, model.getRuns(0).getPath()));
+    }
 
-String verify(StoredPlace place, String node) throws IOException { return new PartVerification(session(), place, node).run(cluster).getProblem(); }
+    String verify(StoredPlace place, String node) throws IOException {
+        return new PartVerification(session(), place, node).run(cluster).getProblem();
+    }
 
-void assertSound(StoredPlace place) throws IOException { assertThat(verify(place, "n1") + verify(place, "n2")).isEmpty(); }
+    void assertSound(StoredPlace place) throws IOException {
+        assertThat(verify(place, "n1") + verify(place, "n2")).isEmpty();
+    }
 
-static void flip(Path file, long offset) throws IOException {
-byte[] bytes = Files.readAllBytes(file);
-bytes[(int) offset] ^= 1;
-Files.write(file, bytes);
-}
+    static void flip(Path file, long offset) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[(int) offset] ^= 1;
+        Files.write(file, bytes);
+    }
 }
