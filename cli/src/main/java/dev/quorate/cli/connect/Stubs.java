@@ -23,6 +23,7 @@ import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.RescueServiceGrpc;
 import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
 import dev.quorate.proto.admin.v1.SnapshotServiceGrpc;
+import dev.quorate.proto.admin.v1.SnapshotStoreServiceGrpc;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
@@ -101,6 +102,10 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     public SnapshotServiceGrpc.SnapshotServiceBlockingStub snapshots() {
         return SnapshotServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public SnapshotStoreServiceGrpc.SnapshotStoreServiceBlockingStub snapshotStore() {
+        return SnapshotStoreServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
     }
 
     public GetAutoscaleResponse getAutoscale() {

@@ -1,11 +1,14 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.cluster.FenceOption;
+import dev.quorate.cli.cluster.RestoreOptions;
 import dev.quorate.cli.snapshot.SnapshotParts;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Terminal;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options by which {@code dev up} creates its cluster from a snapshot. */
@@ -22,11 +25,14 @@ final class SnapshotOptions {
     @Nullable
     String wanted;
 
-    @Option(names = "--unsafe", description = SnapshotParts.UNSAFE_HELP)
+    @Option(names = "--unsafe", description = RestoreOptions.UNSAFE_HELP)
     boolean unsafe;
 
     @Option(names = "--salvage", description = "Restore the parts even if some of their runs are missing or damaged.")
     boolean salvage;
+
+    @Mixin
+    FenceOption fence;
 
     /** Null without a snapshot. */
     @Nullable
@@ -34,6 +40,7 @@ final class SnapshotOptions {
         if (places.isEmpty()) {
             CommandFailure.require(
                     wanted == null && !unsafe && !salvage, "--name, --unsafe and --salvage need --from-snapshot");
+            CommandFailure.require(fence.above() == 0, "--fence-above needs --from-snapshot");
             return null;
         }
         SnapshotParts parts = SnapshotParts.read(

@@ -32,11 +32,13 @@ import dev.quorate.server.grpc.admin.RepairGrpcService;
 import dev.quorate.server.grpc.admin.RescueGrpcService;
 import dev.quorate.server.grpc.admin.RescuedWrites;
 import dev.quorate.server.grpc.admin.SecurityGrpcService;
-import dev.quorate.server.grpc.admin.SnapshotGrpcService;
 import dev.quorate.server.grpc.admin.UserGrpcService;
 import dev.quorate.server.grpc.calls.ExpectedCluster;
 import dev.quorate.server.grpc.join.FoundingGrpcService;
+import dev.quorate.server.grpc.join.JoinClient;
 import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.grpc.snapshot.SnapshotGrpcService;
+import dev.quorate.server.grpc.snapshot.SnapshotStoreGrpcService;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.metrics.MetricsListener;
@@ -112,6 +114,7 @@ public final class NodeProcess implements AutoCloseable {
     private final WarmUp warmUp;
     private final RescueFiles rescueFiles;
     private final RescuedWrites rescued;
+    private final SnapshotStoreGrpcService snapshotStore;
     private final Server admin;
 
     // By loop.
@@ -161,10 +164,14 @@ public final class NodeProcess implements AutoCloseable {
                     thrown -> fatal.stopProcess(
                             "a task of the event loop threw an exception", UnreadablePages.explain(directory, thrown)));
             try {
+                RestoredDirectory.complete(settings, loop);
                 PartRestore.requireNoneUnderWay(directory);
                 FormerData.complete(directory);
                 FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
                 return new NodeProcess(this, loop);
+            } catch (JoinClient.PartFetchedException fetched) {
+                loop.stop();
+                return run();
             } catch (FormerMember former) {
                 loop.stop();
                 return runWithout(former.node, former.fate, former.files);
@@ -248,7 +255,7 @@ public final class NodeProcess implements AutoCloseable {
             if (metricsListener != null) {
                 undo.push(metricsListener::close);
             }
-            ClusterSettings cluster = loader.obtain(loop, security, access);
+            ClusterSettings cluster = loader.obtain(loop, security, access, storage.syncedLsn() > 0);
             this.self = cluster.node();
             start.named.accept(self);
             loop.rename("node-" + self);
@@ -320,6 +327,9 @@ public final class NodeProcess implements AutoCloseable {
                 network.onDismissal(() -> startsOverAs(true).ifPresent(dismissed::complete));
             });
 
+            this.snapshotStore =
+                    new SnapshotStoreGrpcService(cluster, settings.snapshots(), storage.snapshots(), context);
+            runOnLoop(snapshotStore::start);
             List<BindableService> forAdmins = adminServices(cluster, addressBook, identity);
             listen(clients, undo, index -> servers.get(index).listenForClients(health.service(index)));
             this.admin = listeners.admin(forAdmins);
@@ -381,13 +391,15 @@ public final class NodeProcess implements AutoCloseable {
                                 self, core.whole(), core.whole().clock()),
                         changes.around(new UserGrpcService(
                                 core.whole().topology(), core.whole().clock(), security::knowsAdminCertificates)),
-                        new FoundingGrpcService(cluster, core.whole().ring(), true),
+                        new FoundingGrpcService(
+                                cluster, core.whole().ring(), settings.storage().directory(), true),
                         changes.around(
                                 new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links, users)),
                         changes.around(SecurityGrpcService.of(self, core, first.transport, first.links)),
                         new HintGrpcService(self, core, context.defects()),
                         new SnapshotGrpcService(
                                 cluster, version(), identity::startNo, core, storage.snapshots(), context),
+                        snapshotStore,
                         new NodeGrpcService(
                                 version(),
                                 core,
@@ -595,6 +607,7 @@ public final class NodeProcess implements AutoCloseable {
         awaitZero(index -> servers.get(index).kv().openStreams(), GOODBYE_LIMIT);
         clients.forEach(Server::shutdown);
         admin.shutdown();
+        runOnLoop(snapshotStore::stop);
         rescued.close();
         awaitZero(index -> index == 0 ? core.whole().membership().goodbyesUnderWay() : 0, GOODBYE_LIMIT);
         // The last writes may not have left for their spare owners yet.

@@ -3,21 +3,18 @@ package dev.quorate.server.app;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.Security;
-import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.server.config.ConfigException;
 import dev.quorate.server.config.NodeSettings;
-import dev.quorate.server.grpc.admin.RestoreFiles;
-import dev.quorate.server.grpc.admin.RestoreFiles.ListedPart;
-import dev.quorate.server.grpc.admin.RestoreFiles.PlannedCluster;
 import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.grpc.snapshot.RestoreFiles;
+import dev.quorate.server.grpc.snapshot.RestoreFiles.ListedPart;
+import dev.quorate.server.grpc.snapshot.RestoreFiles.PlannedCluster;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.snapshot.PartCheck;
 import dev.quorate.server.storage.snapshot.PartFolder;
 import dev.quorate.server.storage.snapshot.PartRestore;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
-import dev.quorate.server.system.JoinedFile;
-import dev.quorate.server.system.SalvageFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +97,12 @@ final class RestoreCommand extends CommandBase {
         if (part != null) {
             verify(part);
         }
-        fill(directory, cluster, part);
+        RestoredDirectory.fill(
+                directory,
+                cluster,
+                part,
+                salvage,
+                new ByteProgress("restored", part == null ? 0 : part.files().bytes(), stderr()));
         stdout().println("restored " + node + " of cluster " + cluster.clusterId() + " in " + directory
                 + (part == null ? ", without data" : ", from snapshot " + plan.snapshotName()));
         stderr().println("next: " + startCommand(cluster, directory));
@@ -189,7 +191,7 @@ final class RestoreCommand extends CommandBase {
     }
 
     private void verify(ListedPart part) throws IOException {
-        Path folder = folderOf(part);
+        Path folder = part.folder();
         ByteProgress progress = new ByteProgress("verified", part.files().bytes(), stderr());
         String ofTables = PartCheck.ofTables(folder, part.files().tables(), progress);
         if (ofTables != null) {
@@ -207,34 +209,6 @@ final class RestoreCommand extends CommandBase {
                     + (more > 0 ? ";\n  and so are " + more + " more files" : "")
                     + ". Nothing was written. Next: copy the part again. If no sound copy is left, add --salvage, and the"
                     + " node fetches what it cannot read from the other replicas");
-        }
-    }
-
-    private static Path folderOf(ListedPart part) {
-        return Objects.requireNonNull(part.list().toAbsolutePath().getParent());
-    }
-
-    private void fill(Path directory, ClusterSettings cluster, @Nullable ListedPart part) throws IOException {
-        // A run that was salvaged must not pass for the sound one of a later attempt.
-        String files = part == null || salvage ? "" : part.snapshotId() + " " + part.node();
-        try (PartRestore restore = PartRestore.begin(directory, files)) {
-            if (part != null) {
-                restore.bring(
-                        folderOf(part),
-                        part.files(),
-                        salvage,
-                        new ByteProgress("restored", part.files().bytes(), stderr()));
-            }
-            restore.store(RestoredRing.changes(cluster.ring()), cluster.ring().level());
-            String disk = entry(cluster).uuid();
-            JoinedFile.writeUuid(directory, disk);
-            JoinedFile.SETTINGS.write(directory, cluster.encode());
-            IdentityFile.create(
-                    directory, cluster.clusterId(), cluster.node(), disk, part == null ? 0 : part.startNumber());
-            if (salvage && part != null) {
-                new SalvageFile(directory).create();
-            }
-            restore.complete();
         }
     }
 

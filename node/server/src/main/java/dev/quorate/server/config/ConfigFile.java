@@ -13,6 +13,7 @@ import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.storage.StorageConfig;
+import dev.quorate.server.store.StoreSettings;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -180,6 +181,9 @@ public final class ConfigFile {
         logging.end();
         int loops = root.integerOrAuto("loops", LoopCount.MOST);
         Duration warmUp = root.duration("warmUp", Duration.ofSeconds(30), Duration.ZERO, Duration.ofMinutes(5));
+        YamlSection store = root.section("snapshots");
+        Optional<StoreSettings> snapshots =
+                StoreSection.read(store, directory, key -> secret(store, key, "", StoreSection::credential));
         root.end();
         return new NodeSettings(
                 origin,
@@ -201,6 +205,7 @@ public final class ConfigFile {
                 slow,
                 auditFile,
                 tls,
+                snapshots,
                 insecure);
     }
 

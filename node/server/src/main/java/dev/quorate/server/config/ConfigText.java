@@ -7,6 +7,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.storage.StorageConfig;
+import dev.quorate.server.store.StoreSettings;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.math.BigDecimal;
 import java.security.SecureRandom;
@@ -153,6 +154,9 @@ public final class ConfigText {
             # Encrypts all connections, and allows addresses that other machines can reach: see docs/operate/security.md.
             # tls: {ca: ca.pem}
 
+                # Where 'kvctl snapshot create --upload' sends this node's data, in S3 or a shared folder: see docs/operate/snapshots.md.
+                # snapshots: {store: s3://backups/quorate}
+
             # The live page, Prometheus metrics and probes, without encryption or users: see docs/operate/monitoring.md.
             # metrics:
             #   listen: 127.0.0.1:7403
@@ -204,6 +208,7 @@ public final class ConfigText {
                 + Quantities.write(settings.logSlow())
                 + settings.auditFile().map(file -> ", audit: " + quoted(file)).orElse("") + "}");
         settings.tls().ifPresent(this::tls);
+        settings.snapshots().ifPresent(this::snapshots);
         line("insecure: " + settings.insecure());
         return yaml.toString();
     }
@@ -287,6 +292,20 @@ public final class ConfigText {
             line("  key: " + quoted(given.key()));
             line("  nodes: " + given.nodes().stream().map(ConfigText::quoted).toList());
         });
+    }
+
+    private void snapshots(StoreSettings store) {
+        line("snapshots:");
+        line("  store: " + quoted(store.location()));
+        store.endpoint().ifPresent(endpoint -> line("  endpoint: " + quoted(endpoint)));
+        store.region().ifPresent(region -> line("  region: " + quoted(region)));
+        if (store.accessKey().isPresent()) {
+            line("  accessKeyId: \"" + SECRET + "\"");
+            line("  secretAccessKey: \"" + SECRET + "\"");
+        }
+        line("  bytesPerSecond: " + Quantities.writeSize(store.bytesPerSecond()));
+        line("  restoreBytesPerSecond: " + Quantities.writeSize(store.restoreBytesPerSecond()));
+        line("  timeout: " + Quantities.write(store.timeout()));
     }
 
     private void storage(StorageConfig storage) {

@@ -11,6 +11,7 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.storage.StorageConfig;
+import dev.quorate.server.store.StoreSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,7 @@ public record NodeSettings(
         Duration logSlow,
         Optional<Path> auditFile,
         Optional<TlsSettings> tls,
+        Optional<StoreSettings> snapshots,
         boolean insecure) {
     /** How the node came to be a member of its cluster. */
     public sealed interface Origin {
@@ -265,6 +267,7 @@ public record NodeSettings(
                 logSlow,
                 auditFile,
                 tls,
+                snapshots,
                 insecure);
     }
 }

@@ -32,6 +32,7 @@ final class QuickRounds {
                 usual.logSlow(),
                 usual.auditFile(),
                 usual.tls(),
+                usual.snapshots(),
                 usual.insecure());
     }
 

@@ -1,7 +1,9 @@
 package dev.quorate.server.grpc.join;
 
 import dev.quorate.core.ring.Member;
+import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.peer.v1.JoinRequest;
+import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.peer.ClusterSettings;
@@ -52,6 +54,11 @@ public final class JoinClient {
         }
     }
 
+    /** The node has fetched its part of a snapshot. It has to close its empty storage, and start again on that part. */
+    public static final class PartFetchedException extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
     private final NodeSettings settings;
     private final NettyEventLoop loop;
     private final TransportSecurity security;
@@ -60,6 +67,7 @@ public final class JoinClient {
     private final List<String> seeds;
     private final SeedCalls calls;
     private final NewMembership membership;
+    private final NodeRestore restore;
     private final CallingMembers callers = new CallingMembers();
     private final Map<String, String> said = new LinkedHashMap<>();
 
@@ -69,14 +77,19 @@ public final class JoinClient {
     /** Whether a member has answered in the last round that the former disk of this node is still needed. */
     private boolean awaitsOwners;
 
-    /** Call with the data directory locked. */
+    /**
+     * Call with the data directory locked.
+     *
+     * @param hasData whether anything was ever written to the storage
+     */
     public JoinClient(
             NodeSettings settings,
             NodeSettings.Joining joining,
             String release,
             NettyEventLoop loop,
-            TransportSecurity security)
-            throws IOException {
+            TransportSecurity security,
+            boolean hasData)
+            throws IOException, IdentityException {
         this.settings = settings;
         this.loop = loop;
         this.security = security;
@@ -86,6 +99,7 @@ public final class JoinClient {
         this.seeds = joining.seeds().stream().map(Object::toString).distinct().toList();
         this.calls = new SeedCalls(self, loop, security, HostLookup::findNow);
         this.membership = new NewMembership(directory);
+        this.restore = new NodeRestore(settings, self.getUuid(), hasData, calls);
     }
 
     /**
@@ -126,8 +140,8 @@ public final class JoinClient {
 
     private ClusterSettings await(Duration patience, BiConsumer<Port, ServerBuilder<?>> guard)
             throws IOException, IdentityException, InterruptedException {
-        var votes = new SeedGrpcService(self, directory, membership, callers);
-        var init = new InitGrpcService(settings, seeds, calls, loop, security);
+        var votes = new SeedGrpcService(self, directory, membership, callers, restore, loop);
+        var init = new InitGrpcService(settings, seeds, calls, loop, security, restore);
         WaitingListeners listeners =
                 new WaitingListeners(settings.listen(), loop, security, guard, List.of(votes, callers), init);
         try {
@@ -138,6 +152,11 @@ public final class JoinClient {
                 Optional<ClusterSettings> cluster = askSeeds();
                 if (cluster.isPresent()) {
                     return cluster.get();
+                }
+                if (restore.plan().isPresent()) {
+                    restore.follow();
+                    FormerNodeFile.delete(directory);
+                    throw new PartFetchedException();
                 }
                 long now = System.nanoTime();
                 if (awaitsFounding || awaitsOwners) {
@@ -162,6 +181,7 @@ public final class JoinClient {
             }
         } finally {
             listeners.close();
+            restore.close();
         }
     }
 
@@ -173,8 +193,17 @@ public final class JoinClient {
         for (String seed : Stream.concat(seeds.stream(), callers.addresses().stream())
                 .distinct()
                 .toList()) {
+            // A member would admit a planned node, which would then start without its part (rules.md B14).
+            if (restore.plan().isPresent()) {
+                break;
+            }
             try {
-                return Optional.of(membership.begin(calls.join(seed)));
+                JoinResponse answer = calls.join(seed);
+                Optional<RestorePlan> plan = RestoreCharter.planIn(answer);
+                if (plan.isEmpty()) {
+                    return Optional.of(membership.begin(ClusterSettings.of(answer)));
+                }
+                restore.adopt(plan.get());
             } catch (StatusRuntimeException failure) {
                 said.put(seed, StatusMapping.onlyWaits(failure) ? "waits" : SeedCalls.words(failure));
                 switch (failure.getStatus().getCode()) {

@@ -12,6 +12,8 @@ import dev.quorate.proto.peer.v1.FoundResponse;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
+import dev.quorate.proto.peer.v1.RestoreRequest;
+import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.peer.ClusterSettings;
@@ -84,5 +86,19 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
         if (check.passes(request.getFounder(), observer)) {
             Answers.send(observer, JoinCodec.serving(cluster.clusterId()));
         }
+    }
+
+    /** It tells only the cluster's id, so it needs no token, which a restored member may not have for others. */
+    @Override
+    public void restore(RestoreRequest request, StreamObserver<RestoreResponse> observer) {
+        Answers.send(
+                observer,
+                RestoreResponse.newBuilder()
+                        .setClusterId(cluster.clusterId())
+                        .setMember(true)
+                        .setFetched(true)
+                        .setProblem(
+                                request.getDraft().isEmpty() ? "" : "it is a member of cluster " + cluster.clusterId())
+                        .build());
     }
 }

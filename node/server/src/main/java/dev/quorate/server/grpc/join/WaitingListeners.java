@@ -1,8 +1,8 @@
 package dev.quorate.server.grpc.join;
 
 import com.google.protobuf.Empty;
-import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.server.access.MethodRights;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.StatusMapping;
@@ -125,8 +125,7 @@ final class WaitingListeners {
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             MethodDescriptor<Q, A> method = call.getMethodDescriptor();
             boolean served = HealthGrpc.SERVICE_NAME.equals(method.getServiceName())
-                    || method.getFullMethodName()
-                            .equals(FoundingServiceGrpc.getInitClusterMethod().getFullMethodName());
+                    || MethodRights.of(method.getFullMethodName()) == MethodRights.Need.FOUNDING;
             return served ? next.startCall(call, headers) : refuse(call);
         }
     }

@@ -4,6 +4,7 @@ import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.lmdb.TablesCopy;
 import dev.quorate.server.storage.runs.RunFolder;
+import dev.quorate.server.system.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -41,6 +42,19 @@ public record PartFolder(Path path) {
     /** A node writes one. A folder into which several parts were copied has one for each. */
     public List<Path> lists() throws IOException {
         return filesIn(path).stream().filter(PartName::isList).toList();
+    }
+
+    /** Such a part goes when its upload has ended in any way, or failed uploads would fill the disk. */
+    public void markForUpload() throws IOException {
+        DurableFile.write(uploadMark(), new byte[0]);
+    }
+
+    boolean isForUpload() {
+        return Files.exists(uploadMark());
+    }
+
+    private Path uploadMark() {
+        return path.resolve(name() + ".upload");
     }
 
     boolean isFinished() throws IOException {

@@ -1,4 +1,4 @@
-package dev.quorate.server.grpc.admin;
+package dev.quorate.server.grpc.snapshot;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.snapshot.PartReport;
@@ -77,6 +77,9 @@ public final class SnapshotGrpcService extends SnapshotServiceGrpc.SnapshotServi
                 core.prepareSnapshot()
                         .thenCompose(prepared -> snapshots.call(() -> {
                             snapshots.begin(new PartName(request.getName(), cluster.node(), request.getId()));
+                            if (request.getForUpload()) {
+                                snapshots.folderOf(request.getName()).markForUpload();
+                            }
                             return BeginSnapshotResponse.getDefaultInstance();
                         })));
     }
