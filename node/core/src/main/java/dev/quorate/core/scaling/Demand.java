@@ -25,14 +25,15 @@ final class Demand {
     private final double meanWeight;
     private final double downShare;
 
-    Demand(RingState ring, List<ScalingMember> members) {
+    /** @param replicas how many of each slot these members hold together */
+    Demand(RingState ring, List<ScalingMember> members, int replicas) {
         this.settings = ring.scaling();
         SlotTable table = ring.table();
         double downSlots = members.stream()
                 .filter(ScalingMember::isDown)
                 .mapToInt(member -> table.slotsOf(member.id()))
                 .sum();
-        this.downShare = downSlots / table.slots() / table.width();
+        this.downShare = downSlots / table.slots() / replicas;
         for (ScalingMember member : members) {
             Work work = member.work();
             if (work != null && !member.isDown()) {
@@ -73,6 +74,10 @@ final class Demand {
                 .sorted()
                 .toArray();
         return rates.length == 0 ? 0 : rates[(rates.length - 1) / 2];
+    }
+
+    int nodesForLoad(ToLongFunction<Work> rate) {
+        return Math.max(nodesForTraffic(rate), nodesForDisks());
     }
 
     int nodesForTraffic(ToLongFunction<Work> rate) {

@@ -86,7 +86,16 @@ final class Explanation {
             sentences.add("The setting --at-least asks for " + Words.nodes(decision.reserved()) + " until "
                     + Words.time(settings.reservedUntilSeconds()) + ".");
         }
+        if (decision.needs().areByRack() && !demand.known().isEmpty()) {
+            sentences.add("Each rack holds all data, and is sized by its own load: "
+                    + String.join(", ", decision.racks().stream().map(this::needOf).toList()) + ".");
+        }
         return String.join(" ", sentences);
+    }
+
+    private String needOf(ScalingDecision.RackTotal rack) {
+        return rack.datacenter() + "/" + rack.rack() + " has " + rack.nodes() + " and needs "
+                + decision.needs().ofRack(rack.datacenter(), rack.rack(), Work::demand);
     }
 
     /** Says "should", since only a controller changes the size, and the nodes cannot tell whether one runs. */
@@ -115,7 +124,7 @@ final class Explanation {
         if (decision.needed() < nodes) {
             return whyNoneLeaves();
         }
-        boolean capped = Math.max(decision.neededForTraffic(), decision.neededForDisks()) > nodes;
+        boolean capped = decision.needs().forLoad(Work::demand) > nodes;
         return capped
                 ? "No node joins, because the cluster has reached its limit. Raise it with 'kvctl autoscale set --most N'."
                 : "No node needs to join or leave.";

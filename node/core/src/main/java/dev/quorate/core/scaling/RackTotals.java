@@ -6,11 +6,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a number of nodes among the racks. Each datacenter and rack holds an even share of the replicas however few nodes it has, so nodes are added
- * to the smallest and taken from the largest.
+ * to the smallest and taken from the largest. Racks with {@link Needs} of their own are compared by those first.
  */
 final class RackTotals {
     private static final double FULLEST_DISK = 0.85;
@@ -28,10 +29,12 @@ final class RackTotals {
     }
 
     private final int replicas;
+    private final Needs needs;
     // By datacenter, then by name.
     private final List<Rack> racks = new ArrayList<>();
 
-    RackTotals(List<ScalingMember> staying, int replicas) {
+    RackTotals(List<ScalingMember> staying, int replicas, Needs needs) {
+        this.needs = needs;
         this.replicas = replicas;
         List<ScalingMember> sorted = new ArrayList<>(staying);
         sorted.sort(Comparator.comparing(
@@ -67,7 +70,7 @@ final class RackTotals {
 
     void growTo(int nodes) {
         for (int missing = nodes - wanted(); missing > 0; missing--) {
-            racks.stream().min(bySize()).orElseThrow().wanted++;
+            racks.stream().min(bySurplus(Work::low)).orElseThrow().wanted++;
         }
     }
 
@@ -75,7 +78,7 @@ final class RackTotals {
     @Nullable
     Hold shrinkTo(int nodes) {
         for (int spare = wanted() - nodes; spare > 0; spare--) {
-            Rack largest = racks.stream().max(bySize()).orElseThrow();
+            Rack largest = racks.stream().max(Comparator.comparing((Rack rack) -> needs.areByRack() && rack.wanted > 1).thenComparing(bySurplus(ScalingDecision::peak))).orElseThrow();
             Hold hold = objectionToRemoval(largest);
             if (hold != null) {
                 return hold;
@@ -83,6 +86,12 @@ final class RackTotals {
             largest.wanted--;
         }
         return null;
+    }
+
+    private Comparator<Rack> bySurplus(ToLongFunction<Work> rate) {
+        return needs.areByRack()
+                ? Comparator.<Rack>comparingInt(rack -> rack.wanted - needs.ofRack(rack.datacenter, rack.name, rate)).thenComparing(bySize())
+                : bySize();
     }
 
     private Comparator<Rack> bySize() {

@@ -27,6 +27,7 @@ public final class ScalingDecision {
     private final long nowSeconds;
     private final List<ScalingMember> staying;
     private final Demand demand;
+    private final Needs needs;
     private final List<Hold> holds;
     private final RackTotals racks;
     // At most one, since a cluster replaces one member at a time.
@@ -47,13 +48,14 @@ public final class ScalingDecision {
         this.settings = ring.scaling();
         this.nowSeconds = unixSeconds;
         this.staying = members.stream().filter(ScalingMember::stays).toList();
-        this.demand = new Demand(ring, members);
+        this.demand = new Demand(ring, members, ring.table().width());
+        this.needs = new Needs(ring, members, demand);
         this.holds = new ArrayList<>(Holds.of(ring, members, lost));
         this.awaitingSuccessor = members.stream()
                 .filter(member -> member.stays() && lost.contains(member.id()))
                 .limit(settings.isOn() && nodes() <= settings.most() ? 1 : 0)
                 .toList();
-        this.racks = new RackTotals(staying, ring.table().width());
+        this.racks = new RackTotals(staying, ring.table().width(), needs);
         this.unhindered = settings.isOn() && !staying.isEmpty()
                 ? Math.max(size(), awaitingSuccessor.isEmpty() ? 0 : nodes() + 1)
                 : nodes();
@@ -69,7 +71,7 @@ public final class ScalingDecision {
     }
 
     private int size() {
-        int lastingly = forLoad(Work::low);
+        int lastingly = needs.forLoad(Work::low);
         if (lastingly > nodes() && nodes() < settings.most()) {
             // All needed nodes join in one plan, since several join faster than one.
             int step = Math.floorDiv(nodes() + STEP_PART - 1, STEP_PART);
@@ -84,8 +86,8 @@ public final class ScalingDecision {
         return shrinks ? Math.max(enough, nodes() - Math.max(1, nodes() / LEAVING_PART)) : nodes();
     }
 
-    private int forLoad(ToLongFunction<Work> rate) {
-        return Math.max(demand.nodesForTraffic(rate), demand.nodesForDisks());
+    static long peak(Work work) {
+        return Math.max(work.peak(), work.demand());
     }
 
     /** The setting has a default of three, which must not make a smaller cluster without autoscaling look too small. */
@@ -110,7 +112,7 @@ public final class ScalingDecision {
 
     /** The nodes that were enough throughout that time. */
     int enough() {
-        return bounded(forLoad(work -> Math.max(work.peak(), work.demand())));
+        return bounded(needs.forLoad(ScalingDecision::peak));
     }
 
     int reserved() {
@@ -131,6 +133,10 @@ public final class ScalingDecision {
         return ring;
     }
 
+    Needs needs() {
+        return needs;
+    }
+
     Demand work() {
         return demand;
     }
@@ -142,15 +148,15 @@ public final class ScalingDecision {
 
     /** For the present traffic and data, within the limits of the settings. */
     public int needed() {
-        return bounded(forLoad(Work::demand));
+        return bounded(needs.forLoad(Work::demand));
     }
 
     public int neededForTraffic() {
-        return demand.nodesForTraffic(Work::demand);
+        return needs.total(part -> part.nodesForTraffic(Work::demand));
     }
 
     public int neededForDisks() {
-        return demand.nodesForDisks();
+        return needs.total(Demand::nodesForDisks);
     }
 
     /** The size that the cluster should have now, after the waiting times and the holds. */

@@ -200,6 +200,39 @@ final class ScalingDecisionTest {
     }
 
     @Test
+    void racksThatHoldAllDataGrowTogether() {
+        cluster(steady(700), 1, "dc/a", "dc/b", "dc/c");
+        assertThat(decision().racks()).extracting(RackTotal::wanted).containsExactly(2, 2, 2);
+        assertThat(decision().neededForTraffic()).isEqualTo(6);
+
+        cluster(steady(350), 1, "dc/a", "dc/a", "dc/b", "dc/b", "dc/c", "dc/c");
+        assertThat(decision().wanted()).as("the sum would fit on four nodes").isEqualTo(6);
+    }
+
+    @Test
+    void theSpareNodesOfOneRackDoNotHideTheFullDiskOfAnother() {
+        cluster(stored(800, 4000), 1, "dc/a", "dc/a", "dc/a", "dc/b", "dc/c");
+        List.of(1, 2, 3).forEach(node -> work.put(node, stored(267, 4000)));
+        work.put(5, stored(800, 1000));
+
+        assertThat(decision().racks()).extracting(RackTotal::wanted).containsExactly(3, 1, 2);
+        assertThat(decision().explanation().get(1))
+                .endsWith("dc/a has 3 and needs 1, dc/b has 1 and needs 1, dc/c has 1 and needs 2.");
+    }
+
+    @Test
+    void aNodeLeavesTheRackThatCanSpareItAndNotTheLargest() {
+        cluster(stored(750, 4000), 1, "dc/a", "dc/a", "dc/a", "dc/b", "dc/b", "dc/c", "dc/c");
+        List.of(1, 2, 3).forEach(node -> work.put(node, stored(500, 1000)));
+
+        assertThat(decision().racks()).extracting(RackTotal::wanted).containsExactly(3, 1, 2);
+    }
+
+    private static Work stored(int usedMiB, int diskMiB) {
+        return new Work(10, 10, 10, 0, usedMiB, diskMiB, 0, 0, 0, false);
+    }
+
+    @Test
     void noneLeavesIfThatWouldFillADisk() {
         cluster(5, new Work(10, 10, 10, 0, 100, 1000, 0, 0, 0, false));
         work.put(2, new Work(10, 10, 10, 0, 100, 140, 0, 0, 0, false));
