@@ -1,5 +1,6 @@
 package dev.quorate.cli;
 
+import dev.quorate.cli.kubernetes.InstallationCaretaker;
 import dev.quorate.cli.autoscale.AutoscaleGroup;
 import dev.quorate.cli.autoscale.AutoscaleRunCommand;
 import dev.quorate.cli.backup.BackupGroup;
@@ -322,7 +323,7 @@ public final class Kvctl {
         @Override
         public <K> K create(Class<K> type) throws Exception {
             return type == AutoscaleRunCommand.class
-                    ? type.cast(new AutoscaleRunCommand(LocalMachines::new))
+                    ? type.cast(new AutoscaleRunCommand(LocalMachines::new, InstallationCaretaker.opener(Kvctl::run)))
                     : CommandLine.defaultFactory().create(type);
         }
     }

@@ -29,7 +29,7 @@ class ArchitectureTest {
             Set.of("rows", "machines", "cluster", "cert", "hints", "redis"),
             Set.of("bulk", "link", "node", "top", "autoscale"),
             Set.of("key", "repair", "user"),
-            Set.of("bucket"),
+            Set.of("bucket", "kubernetes"),
             Set.of("backup"),
             Set.of("snapshot"),
             Set.of("dev"),

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
 public final class AutoscaleRunCommand extends KvctlCommand {
     private enum Provider {
         local("--dir"),
-        kubernetes("--statefulset", "--namespace", "--api-server", "--service-account"),
+        kubernetes("--statefulset", "--installation", "--namespace", "--api-server", "--service-account"),
         command("--program");
 
         @SuppressWarnings("ImmutableEnumChecker")
@@ -93,6 +93,13 @@ public final class AutoscaleRunCommand extends KvctlCommand {
     private List<String> statefulSets = List.of();
 
     @Option(
+            names = "--installation",
+            paramLabel = "FILE",
+            description = "kubernetes: in place of --statefulset, the Helm chart's description of an installation. Also bootstraps"
+                    + " its cluster, restarts its pods in turn, and looks after its claims.")
+    private @Nullable Path installation;
+
+    @Option(
             names = "--namespace",
             paramLabel = "NAME",
             description = "kubernetes: its namespace. Default: that of this pod.")
@@ -118,8 +125,10 @@ public final class AutoscaleRunCommand extends KvctlCommand {
     private @Nullable Path program;
 
     private final FolderMachines.Opener localMachines;
+    private final Caretaker.Opener caretakers;
 
-    public AutoscaleRunCommand(FolderMachines.Opener localMachines) {
+    public AutoscaleRunCommand(FolderMachines.Opener localMachines, Caretaker.Opener caretakers) {
+        this.caretakers = caretakers;
         this.localMachines = localMachines;
     }
 
@@ -141,19 +150,28 @@ public final class AutoscaleRunCommand extends KvctlCommand {
                     ClusterFolder.chosen(directory, terminal()), options().cluster());
             FolderMachines machines =
                     localMachines.open(folder, terminal(), options().timeout());
-            return control(machines, machines::endpoints, machines::exists);
+            return control(machines, machines::endpoints, machines::exists, null);
+        }
+        if (installation != null) {
+            CommandFailure.require(statefulSets.isEmpty(), "--installation names the StatefulSets: leave out --statefulset");
+            Path file = terminal().workingDirectory().resolve(installation);
+            try (Caretaker caretaker = caretakers.open(file, api(), options(), act)) {
+                return control(caretaker.machines(), caretaker::seeds, () -> true, caretaker);
+            }
         }
         Machines machines = provider == Provider.kubernetes ? kubernetes() : command();
         List<Endpoint> seeds = Endpoint.of(options());
-        return control(machines, () -> seeds, () -> true);
+        return control(machines, () -> seeds, () -> true, null);
     }
 
     private Machines kubernetes() {
         CommandFailure.require(!statefulSets.isEmpty(), "--machines kubernetes needs --statefulset NAME");
+        return new KubernetesMachines(api(), statefulSets);
+    }
+
+    private KubernetesApi api() {
         Path account = terminal().workingDirectory().resolve(serviceAccount);
-        return new KubernetesMachines(
-                new KubernetesApi(apiServer, account, namespace, terminal().environment(), KubernetesApi.TIME_LIMIT),
-                statefulSets);
+        return new KubernetesApi(apiServer, account, namespace, terminal().environment(), KubernetesApi.TIME_LIMIT);
     }
 
     private Machines command() {
@@ -165,7 +183,7 @@ public final class AutoscaleRunCommand extends KvctlCommand {
     }
 
     /** @param exists false once the cluster is deleted */
-    private ExitCode control(Machines machines, Supplier<List<Endpoint>> seeds, BooleanSupplier exists)
+    private ExitCode control(Machines machines, Supplier<List<Endpoint>> seeds, BooleanSupplier exists, @Nullable Caretaker caretaker)
             throws InterruptedException {
         Controller.Settings settings = new Controller.Settings(timing.timing(), datacenter, act);
         boolean json = options().json();
@@ -173,12 +191,17 @@ public final class AutoscaleRunCommand extends KvctlCommand {
             Controller controller =
                     new Controller(cluster, machines, settings, Instant::now, event -> log(event, json));
             HttpServer server = metricsAddress == null ? null : serve(controller.metrics(), metricsAddress);
+            Journal journal = new Journal(event -> log(event, json), controller.metrics()::error);
             try {
+                if (server != null && caretaker != null) {
+                    ControllerMetrics.addReadiness(server, caretaker::isReady);
+                }
                 if (!act) {
                     say("nothing is changed without --act");
                 }
                 while (exists.getAsBoolean()) {
-                    boolean succeeded = controller.step();
+                    boolean scales = caretaker == null || caretaker.step(journal);
+                    boolean succeeded = (!scales || controller.step()) && !journal.hasFailed();
                     if (once) {
                         return succeeded ? ExitCode.OK : ExitCode.FAILURE;
                     }

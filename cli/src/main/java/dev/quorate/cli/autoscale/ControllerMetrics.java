@@ -1,5 +1,6 @@
 package dev.quorate.cli.autoscale;
 
+import java.util.function.BooleanSupplier;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,6 +51,14 @@ final class ControllerMetrics {
     private static String metric(String name, String type, String help, AtomicLong value) {
         String full = "quorate_" + name;
         return "# HELP " + full + " " + help + "\n# TYPE " + full + " " + type + "\n" + full + " " + value + "\n";
+    }
+
+    static void addReadiness(HttpServer server, BooleanSupplier isReady) {
+        server.createContext("/readyz", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(isReady.getAsBoolean() ? 200 : 503, -1);
+            }
+        });
     }
 
     /** Serves {@code /metrics} until the server is stopped. */

@@ -1,5 +1,6 @@
 package dev.quorate.cli.machines;
 
+import java.util.Optional;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -33,7 +34,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and changes the scale of StatefulSets. Two requests do not justify the official client, which has 28 jars. */
+/** Calls the API server of Kubernetes. A few kinds of request do not justify the official client, which has 28 jars. */
 public final class KubernetesApi {
     public static final Duration TIME_LIMIT = Duration.ofSeconds(10);
     public static final String SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -137,9 +138,51 @@ public final class KubernetesApi {
                         .method("PATCH", HttpRequest.BodyPublishers.ofString(patch.toString())));
     }
 
+    public String namespace() {
+        return namespace;
+    }
+
+    /** Empty if there is no such object. */
+    public Optional<JsonObject> get(String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = exchange(requestTo(path).GET().build());
+        if (response.statusCode() == 404) {
+            return Optional.empty();
+        }
+        requireSuccess(response);
+        return Optional.of(JsonParser.parseString(response.body()).getAsJsonObject());
+    }
+
+    /**
+     * @param method POST, DELETE, or PATCH for a merge patch
+     * @throws Machines.NotYet if the object has changed or is gone, or a disruption budget refuses
+     */
+    public void change(String method, String path, String json) throws IOException, InterruptedException {
+        requireSuccess(exchange(requestTo(path)
+                .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .build()));
+    }
+
+    private static void requireSuccess(HttpResponse<String> response) throws Machines.NotYet {
+        int status = response.statusCode();
+        if (status == 404 || status == 409 || status == 429) {
+            throw new Machines.NotYet(status == 429 ? message(response.body()) : "it has changed since it was read");
+        }
+        if (status / 100 != 2) {
+            throw new CommandFailure(
+                    status == 401 || status == 403 ? ExitCode.DENIED : ExitCode.FAILURE,
+                    "the API server answered " + status + " to " + response.request().method() + " of "
+                            + response.uri().getPath() + ": " + message(response.body()),
+                    null);
+        }
+    }
+
     private HttpRequest.Builder request(String statefulSet) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(
-                        server + "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + statefulSet + "/scale"))
+        return requestTo("/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + statefulSet + "/scale");
+    }
+
+    private HttpRequest.Builder requestTo(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server + path))
                 .header("Accept", "application/json");
         if (isEncrypted()) {
             // The kubelet replaces the token about every hour.

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The rights that a command grants. */
-final class RightOptions {
+public final class RightOptions {
     static final String KEYS = "KEYS is a bucket, like carts; a bucket and a prefix of keys, like carts/eu-; or '*' for"
             + " all buckets, also future ones. For one partition key, end the prefix with the bucket's separator: orders/tenant1/."
             + " Each option can be repeated.";
@@ -22,8 +22,12 @@ final class RightOptions {
     @Option(names = "--write", paramLabel = "KEYS", description = "Allow all reads and writes.")
     private List<String> write = new ArrayList<>();
 
-    /** Writing includes reading, so keys that are named for both get one right. */
     List<Right> rights() {
+        return rights(read, write);
+    }
+
+    /** Writing includes reading, so keys that are named for both get one right. */
+    public static List<Right> rights(List<String> read, List<String> write) {
         return Stream.concat(
                         write.stream().map(keys -> right(keys, true)),
                         read.stream().filter(keys -> !write.contains(keys)).map(keys -> right(keys, false)))

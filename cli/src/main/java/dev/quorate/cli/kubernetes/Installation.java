@@ -1,0 +1,106 @@
+package dev.quorate.cli.kubernetes;
+
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import java.nio.file.Files;
+import java.io.IOException;
+import com.google.gson.JsonParser;
+import java.util.List;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import dev.quorate.cli.user.RightOptions;
+import dev.quorate.proto.admin.v1.User;
+/**
+ * What the values of one release ask for, as the chart's {@code _installation.tpl} writes it.
+ *
+ * @param name of the cluster and its disruption budget, and the beginning of all other names
+ * @param selector of the nodes' pods and claims
+ * @param values a hash, which the StatefulSets of the same rendering carry too
+ * @param snapshot to restore in place of an empty cluster; empty for none
+ * @param initOptions of {@code kvctl cluster init}
+ * @param settings the options of {@code kvctl autoscale set}
+ */
+record Installation(
+        String name,
+        String selector,
+        String values,
+        List<Rack> racks,
+        String snapshot,
+        List<String> initOptions,
+        List<String> settings,
+        List<NewBucket> buckets,
+        List<Account> accounts,
+        Volumes volumes) {
+
+    /** @param founders its share of the fewest nodes */
+    record Rack(String name, String statefulSet, int founders) {
+        String pod(int ordinal) {
+            return statefulSet + "-" + ordinal;
+        }
+
+        /** The replicas that its StatefulSet needs to have that pod; 0 for a pod of another. */
+        int replicasWith(String pod) {
+            return pod.matches(Pattern.quote(statefulSet) + "-[0-9]{1,4}")
+                    ? Integer.parseInt(pod.substring(statefulSet.length() + 1)) + 1
+                    : 0;
+        }
+    }
+
+    /** @param options of {@code kvctl bucket create} */
+    record NewBucket(String name, List<String> options) {}
+
+    /** @param hasPassword whether its Secret also gets one for the clients of a Redis gateway */
+    record Account(User user, String secret, boolean hasPassword) {}
+
+    /**
+     * @param leastBytes to which smaller claims are enlarged
+     * @param readsNodes whether the controller may read Nodes and PersistentVolumes
+     * @param localDrivers the CSI drivers whose volumes end with their machine
+     */
+    record Volumes(long leastBytes, boolean readsNodes, List<String> localDrivers) {}
+
+    String authoritySecret() {
+        return name + "-ca";
+    }
+
+    int leastNodes() {
+        return racks.stream().mapToInt(Rack::founders).sum();
+    }
+
+    static Installation read(Path file) {
+        Installation read;
+        try {
+            read = of(new Fields(JsonParser.parseString(Files.readString(file))));
+        } catch (IOException | RuntimeException e) {
+            throw new CommandFailure(ExitCode.USAGE, "cannot read the installation in " + file + ": " + e, "use the file that the Helm chart writes", e);
+        }
+        // An empty selector would take all pods and claims of the namespace.
+        CommandFailure.require(
+                !read.name.isEmpty() && !read.selector.isEmpty() && !read.racks.isEmpty(),
+                file + " lacks a name, a selector or racks: use the file that the Helm chart writes");
+        return read;
+    }
+
+    private static Installation of(Fields file) {
+        return new Installation(
+                file.text("name"),
+                file.text("selector"),
+                file.text("values"),
+                file.each("racks").map(rack -> new Rack(rack.text("name"), rack.text("statefulSet"), rack.number("founders"))).toList(),
+                file.text("snapshot"),
+                file.texts("initOptions"),
+                file.texts("settings"),
+                file.each("buckets").map(bucket -> new NewBucket(bucket.text("name"), bucket.texts("options"))).toList(),
+                file.each("users").map(Installation::account).toList(),
+                new Volumes(file.bytes("claimSize"), file.isTrue("readsNodes"), file.texts("localDrivers")));
+    }
+
+    private static Account account(Fields entry) {
+        User user = User.newBuilder()
+                .setName(entry.text("name"))
+                .setAdmin(entry.isTrue("admin"))
+                .addAllRights(RightOptions.rights(entry.texts("read"), entry.texts("write")))
+                .build();
+        return new Account(user, entry.text("secret"), entry.isTrue("password"));
+    }
+}

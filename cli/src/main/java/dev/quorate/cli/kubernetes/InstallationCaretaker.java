@@ -1,0 +1,127 @@
+package dev.quorate.cli.kubernetes;
+
+import dev.quorate.cli.autoscale.Caretaker;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import dev.quorate.cli.machines.Inventory;
+import dev.quorate.cli.autoscale.Journal;
+import dev.quorate.cli.machines.KubernetesApi;
+import dev.quorate.cli.machines.KubernetesMachines;
+import java.util.List;
+import dev.quorate.cli.machines.Machine;
+import dev.quorate.cli.machines.Machines;
+import java.util.Optional;
+import java.security.Security;
+import dev.quorate.cli.terminal.Terminal;
+import java.util.function.ToIntBiFunction;
+/** Connects {@link Upkeep} with the API server, the nodes and the autoscaler. */
+public final class InstallationCaretaker implements Caretaker {
+    /** Runs a command of kvctl in this process, and throws {@link CommandFailure} unless it succeeds. */
+    interface Commands {
+        void run(List<String> arguments);
+    }
+
+    private final NodeCalls nodes;
+    private final Upkeep upkeep;
+    private final Machines machines;
+
+    private InstallationCaretaker(Installation installation, KubernetesApi api, NodeCalls nodes, boolean acts) {
+        ApiPaths paths = new ApiPaths(api.namespace());
+        Site site = new RealSite(new ResourceReader(api::get, paths, installation), new ResourceWriter(api, paths), nodes);
+        List<String> sets = installation.racks().stream().map(rack -> rack.name() + "=" + rack.statefulSet()).toList();
+        this.nodes = nodes;
+        this.upkeep = new Upkeep(installation, site, Instant::now, acts);
+        this.machines = new PatientMachines(new KubernetesMachines(api, sets), upkeep);
+    }
+
+    /** @param kvctl runs a command, and returns its exit code */
+    public static Caretaker.Opener opener(ToIntBiFunction<Terminal, String[]> kvctl) {
+        return (file, api, options, acts) -> {
+            // A pod that restarts keeps its name, and gets another address.
+            Security.setProperty("networkaddress.cache.ttl", "1");
+            Security.setProperty("networkaddress.cache.negative.ttl", "1");
+            Installation installation = Installation.read(file);
+            Commands commands = arguments -> run(kvctl, options.terminal(), arguments);
+            return new InstallationCaretaker(installation, api, new NodeCalls(installation, api.namespace(), options.timeout(), commands), acts);
+        };
+    }
+
+    /** All that the command says goes to standard error at once, such as the progress and the warnings of a restore. */
+    private static void run(ToIntBiFunction<Terminal, String[]> kvctl, Terminal own, List<String> arguments) {
+        Terminal terminal = new Terminal(InputStream.nullInputStream(), own.err(), own.err(), own.environment(), own.workingDirectory(), false);
+        int exitCode = kvctl.applyAsInt(terminal, arguments.toArray(String[]::new));
+        if (exitCode != 0) {
+            throw new CommandFailure(ExitCode.FAILURE, "the command exited with " + exitCode + " for the reason above, and is repeated", null);
+        }
+    }
+
+    @Override
+    public Machines machines() {
+        return machines;
+    }
+
+    @Override
+    public List<Endpoint> seeds() {
+        return nodes.seeds();
+    }
+
+    @Override
+    public boolean step(Journal journal) throws InterruptedException {
+        return upkeep.step(journal);
+    }
+
+    @Override
+    public boolean isReady() {
+        return upkeep.isReady();
+    }
+
+    @Override
+    public void close() throws IOException {
+        nodes.close();
+    }
+
+    private record RealSite(ResourceReader reader, ResourceWriter writer, NodeCalls nodes) implements Site {
+        @Override
+        public Resources resources() throws IOException, InterruptedException {
+            return reader.read();
+        }
+
+        @Override
+        public Answers answers(Resources resources) throws IOException, InterruptedException {
+            return nodes.ask(resources);
+        }
+
+        @Override
+        public void change(Task.OfKubernetes task) throws IOException, InterruptedException {
+            writer.perform(task);
+        }
+
+        @Override
+        public void call(Task.OfCluster task) {
+            nodes.perform(task);
+        }
+    }
+
+    /** The autoscaler's pods, whose orders pass {@link Upkeep#prepareOrder}. */
+    private record PatientMachines(Machines pods, Upkeep upkeep) implements Machines {
+        @Override
+        public Inventory list() throws IOException, InterruptedException {
+            return pods.list();
+        }
+
+        @Override
+        public void total(String rack, int machines) throws IOException, InterruptedException {
+            upkeep.prepareOrder(rack, machines);
+            pods.total(rack, machines);
+        }
+
+        @Override
+        public void release(Machine machine) throws IOException, InterruptedException {
+            pods.release(machine);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package dev.quorate.cli.kubernetes;
+
+import dev.quorate.certificates.Authority;
+import com.google.gson.GsonBuilder;
+import java.util.HexFormat;
+import java.io.IOException;
+import java.time.Instant;
+import com.google.gson.JsonObject;
+import dev.quorate.cli.machines.KubernetesApi;
+import java.util.Map;
+import dev.quorate.cli.kubernetes.Resources.Marks;
+import dev.quorate.cli.terminal.NewToken;
+import dev.quorate.cli.kubernetes.Resources.Ref;
+import dev.quorate.cli.kubernetes.Resources.Secret;
+import java.security.SecureRandom;
+import java.util.TreeMap;
+/** Performs tasks at the API server. Each request names the version of its object, so a controller that was slow changes nothing. */
+record ResourceWriter(KubernetesApi api, ApiPaths paths) {
+    private static final int PASSWORD_BYTES = 24;
+
+    void perform(Task.OfKubernetes task) throws IOException, InterruptedException {
+        if (task instanceof Task.CreateAuthority create) {
+            Map<String, String> files = Map.of(Secret.KEY, Authority.create(Instant.now()).pem());
+            patch(paths.secret(create.secret().name()), create.secret(), Map.of(), Map.of("stringData", files));
+        } else if (task instanceof Task.FillSecret fill) {
+            fill(fill);
+        } else if (task instanceof Task.MarkSecret mark) {
+            patch(paths.secret(mark.secret().name()), mark.secret(), Map.of("cluster", mark.cluster()), Map.of());
+        } else if (task instanceof Task.AddPods add) {
+            patchSpec(paths.statefulSet(add.set().name()) + "/scale", add.set(), Map.of("replicas", add.replicas()));
+        } else if (task instanceof Task.SetBudget set) {
+            patchSpec(paths.budget(set.budget().name()), set.budget(), Map.of("minAvailable", set.minAvailable()));
+        } else if (task instanceof Task.Evict evict) {
+            evict(evict.pod());
+        } else if (task instanceof Task.DeletePod delete) {
+            delete(paths.pods(), delete.pod());
+        } else if (task instanceof Task.MarkClaim mark) {
+            patch(paths.claims() + "/" + mark.claim().name(), mark.claim(), annotations(mark.marks()), Map.of());
+        } else if (task instanceof Task.EnlargeClaim enlarge) {
+            Map<String, ?> resources = Map.of("requests", Map.of("storage", quantity(enlarge.bytes())));
+            patchSpec(paths.claims() + "/" + enlarge.claim().name(), enlarge.claim(), Map.of("resources", resources));
+        } else {
+            delete(paths.claims(), ((Task.DeleteClaim) task).claim());
+        }
+    }
+
+    /** With a binary unit, the server shows the largest one that fits. */
+    private static String quantity(long bytes) {
+        return bytes % 1024 == 0 ? bytes / 1024 + "Ki" : Long.toString(bytes);
+    }
+
+    private static Map<String, String> annotations(Marks marks) {
+        return Map.of("cluster", marks.cluster(), "node", marks.node(), "rescued", marks.rescued() ? "true" : "",
+                "former", marks.former() ? "true" : "", "snapshot", marks.snapshot());
+    }
+
+    private void fill(Task.FillSecret task) throws IOException, InterruptedException {
+        Map<String, String> files = new TreeMap<>(Map.of(Secret.CERTIFICATE, task.certificate()));
+        boolean newToken = task.missing().contains(Secret.TOKEN);
+        if (newToken) {
+            files.put(Secret.TOKEN, NewToken.draw().text());
+        }
+        if (task.missing().contains(Secret.PASSWORDS)) {
+            byte[] password = new byte[PASSWORD_BYTES];
+            new SecureRandom().nextBytes(password);
+            files.put(Secret.PASSWORDS, HexFormat.of().formatHex(password));
+        }
+        patch(paths.secret(task.secret().name()), task.secret(), newToken ? Map.of("cluster", "") : Map.of(), Map.of("stringData", files));
+    }
+
+    /** It names only the uid, since the server itself changes the pod before it deletes it. */
+    private void evict(Ref pod) throws IOException, InterruptedException {
+        send("POST", paths.pods() + "/" + pod.name() + "/eviction",
+                Map.of("apiVersion", "policy/v1", "kind", "Eviction", "metadata", Map.of("name", pod.name()),
+                        "deleteOptions", Map.of("preconditions", Map.of("uid", pod.uid()))));
+    }
+
+    private void delete(String collection, Ref object) throws IOException, InterruptedException {
+        send("DELETE", collection + "/" + object.name(), Map.of("preconditions", Map.of("uid", object.uid(), "resourceVersion", object.version())));
+    }
+
+    private void patchSpec(String path, Ref object, Map<String, ?> spec) throws IOException, InterruptedException {
+        patch(path, object, Map.of(), Map.of("spec", spec));
+    }
+
+    /** @param annotations an empty one is removed */
+    private void patch(String path, Ref object, Map<String, String> annotations, Map<String, ?> fields) throws IOException, InterruptedException {
+        JsonObject changed = new JsonObject();
+        annotations.forEach((name, value) -> changed.addProperty(Resources.ANNOTATION + name, value.isEmpty() ? null : value));
+        Map<String, Object> patch = new TreeMap<>(fields);
+        patch.put("metadata", Map.of("resourceVersion", object.version(), "annotations", changed));
+        send("PATCH", path + "?fieldManager=quorate-controller", patch);
+    }
+
+    private void send(String method, String path, Map<String, ?> body) throws IOException, InterruptedException {
+        api.change(method, path, new GsonBuilder().serializeNulls().create().toJson(body));
+    }
+}

@@ -1,0 +1,120 @@
+package dev.quorate.cli.kubernetes;
+
+import java.util.stream.IntStream;
+import java.util.Comparator;
+import java.util.function.Function;
+import java.util.List;
+import dev.quorate.proto.admin.v1.Member;
+import java.util.Optional;
+import dev.quorate.cli.kubernetes.Resources.Pod;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.TreeSet;
+/** Decides which pod restarts for a new template, and keeps the disruption budget at one pod. Pure. */
+record Restarts(Resources resources, Answers answers) {
+    /**
+     * The budget counts the pods that must stay. With {@code maxUnavailable}, Kubernetes would add up only the StatefulSets of the pods that exist, and allow a
+     * second eviction while the only pod of a zone is missing.
+     */
+    Optional<Task> budget(int leastNodes) {
+        int present = resources.budget().minAvailable();
+        int staying = countedPods().size() - 1;
+        if (!answers.isConfirmed()) {
+            staying = Math.max(staying, Math.max(present, leastNodes - 1));
+        }
+        return staying == present ? Optional.empty() : Optional.of(keep(staying));
+    }
+
+    /** For a rack that is about to have so many pods. */
+    Task.SetBudget budgetBefore(String rack, int total) {
+        Set<String> pods = countedPods();
+        resources.sets().stream()
+                .filter(set -> set.rack().name().equals(rack))
+                .forEach(set -> IntStream.range(0, total).mapToObj(set.rack()::pod).forEach(pods::add));
+        return keep(Math.max(resources.budget().minAvailable(), pods.size() - 1));
+    }
+
+    private Task.SetBudget keep(int pods) {
+        return new Task.SetBudget(resources.budget().ref(), pods, "let the disruption budget keep " + pods + " pods");
+    }
+
+    private Set<String> countedPods() {
+        Set<String> pods = new TreeSet<>(resources.wantedPods());
+        resources.pods().stream().filter(Pod::runs).forEach(pod -> pods.add(pod.name()));
+        answers.owners().stream().map(Answers::podOf).filter(pod -> resources.setOf(pod).isPresent()).forEach(pods::add);
+        if (!answers.isConfirmed()) {
+            resources.claims().stream().filter(claim -> !claim.marks().former()).forEach(claim -> pods.add(claim.pod()));
+        }
+        return pods;
+    }
+
+    /** These need not wait for their turn, so going back to the former values mends a bad image or setting. */
+    List<Task> ofPodsThatCannotStart() {
+        return outdated()
+                .filter(this::servesNobody)
+                .<Task>map(pod -> new Task.DeletePod(pod.ref(), "delete the pod " + pod.name() + ", which is outdated and does not serve"))
+                .toList();
+    }
+
+    private Stream<Pod> outdated() {
+        List<String> wanted = resources.wantedPods();
+        return resources.pods().stream()
+                .filter(pod -> pod.phase() != Pod.Phase.TERMINATING && wanted.contains(pod.name()))
+                .filter(resources::isOutdated);
+    }
+
+    /** A pod that is merely not ready may serve, as all do while they restore the slots of a dead node. */
+    private boolean servesNobody(Pod pod) {
+        boolean neverServed = pod.phase() == Pod.Phase.RUNNING && !resources.hasData(pod.name());
+        return !answers.byPod().containsKey(pod.name()) && (!pod.runs() || neverServed);
+    }
+
+    /** At most one eviction. A pod that is away already comes first, since no other can go before it is back. */
+    List<Task> next() {
+        Pod pod = outdated()
+                .filter(each -> !servesNobody(each))
+                .min(Comparator.comparing(this::isWell).thenComparing(Pod::name))
+                .orElse(null);
+        if (pod == null) {
+            return List.of();
+        }
+        Optional<String> objection = objectionTo(pod.name());
+        return List.of(objection.isPresent()
+                ? new Task.Wait(pod.name() + " restarts later, because " + objection.get())
+                : new Task.Evict(pod.ref(), "evict " + pod.name() + ", which is outdated"));
+    }
+
+    private boolean isWell(Pod pod) {
+        return pod.phase() == Pod.Phase.READY && answers.byPod().containsKey(pod.name());
+    }
+
+    private Optional<String> objectionTo(String pod) {
+        if (!answers.isConfirmed()) {
+            return Optional.of("no majority of the voters answers");
+        }
+        List<Member> others = answers.owners().stream().filter(member -> !Answers.podOf(member).equals(pod)).toList();
+        List<String> ids = others.stream().map(Member::getId).toList();
+        return first(resources.wantedPods(), other -> other.equals(pod) ? Optional.empty() : resources.whyUnready(other))
+                .or(() -> first(others, answers::whyUnready))
+                .or(() -> first(ids, id -> brokenLink(id, ids)))
+                .or(() -> first(ids, this::missingHints));
+    }
+
+    private Optional<String> brokenLink(String member, List<String> staying) {
+        return answers.of(member).stream()
+                .flatMap(answer -> answer.view().getMembersList().stream())
+                .filter(peer -> !peer.getReachable() && !peer.getId().equals(member) && staying.contains(peer.getId()))
+                .findFirst()
+                .map(peer -> member + " does not reach " + peer.getId());
+    }
+
+    private Optional<String> missingHints(String member) {
+        return answers.byPod().values().stream().anyMatch(answer -> answer.hintsFor().contains(member))
+                ? Optional.of(member + " has not received all its hints")
+                : Optional.empty();
+    }
+
+    private static <T> Optional<String> first(List<T> all, Function<T, Optional<String>> objection) {
+        return all.stream().flatMap(each -> objection.apply(each).stream()).findFirst();
+    }
+}

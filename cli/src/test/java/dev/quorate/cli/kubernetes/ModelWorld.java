@@ -1,0 +1,210 @@
+package dev.quorate.cli.kubernetes;
+
+import java.util.ArrayList;
+import dev.quorate.cli.kubernetes.Resources.Budget;
+import dev.quorate.cli.kubernetes.Resources.Claim;
+import java.time.Duration;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import dev.quorate.cli.kubernetes.Resources.Marks;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.cli.kubernetes.Resources.Pod;
+import dev.quorate.cli.kubernetes.Resources.Ref;
+import dev.quorate.cli.kubernetes.Resources.Secret;
+import java.util.TreeMap;
+import dev.quorate.proto.admin.v1.User;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.quorate.cli.kubernetes.Resources.Pod.Phase;
+
+/** The truth about an installation in three zones: what Kubernetes and the nodes do by themselves. The nodes of the first three pods are the voters. */
+final class ModelWorld {
+    static final List<String> PODS = List.of("a-0", "b-0", "c-0", "a-1");
+    /** The one that comes and goes. */
+    static final String LAST = "a-1";
+
+    static final Duration REPLACE_AFTER = Duration.ofMinutes(10);
+
+    static final class Node {
+        String id;
+        String pod;
+        MemberStatus status;
+        boolean refills;
+        boolean lacksHints;
+
+        boolean owns() {
+            return status == MemberStatus.MEMBER_STATUS_NORMAL;
+        }
+
+        boolean isActive() {
+            return owns() || status == MemberStatus.MEMBER_STATUS_JOINING;
+        }
+    }
+
+    static final class Disk {
+        Ref ref;
+        Marks marks = Marks.NONE;
+        long bytes = 1;
+        Node node;
+        boolean rescued;
+        boolean mountedByStranger;
+        Instant lostSince;
+    }
+
+    final Map<String, Pod> pods = new TreeMap<>();
+    final Map<String, Disk> disks = new TreeMap<>();
+    final List<Node> nodes = new ArrayList<>();
+    final Map<String, Integer> buckets = new TreeMap<>();
+
+    private int changes;
+
+    Instant now = Instant.EPOCH;
+    /** Nodes cannot start with one that begins with "bad". */
+    String revision = "first";
+
+    boolean wantsLast;
+    boolean paused;
+    String cluster = "";
+    long ringVersion;
+    User user;
+    Budget budget = new Budget(ref("db"), 0);
+    Secret authority = new Secret(ref("db-ca"), Map.of(), "");
+    Secret secret = new Secret(ref("shop"), Map.of(), "");
+
+    Ref ref(String name) {
+        return new Ref(name, "uid" + ++changes, "0");
+    }
+
+    Ref changed(Ref ref) {
+        return new Ref(ref.name(), ref.uid(), Integer.toString(++changes));
+    }
+
+    boolean isWanted(String pod) {
+        return wantsLast || !pod.equals(LAST);
+    }
+
+    boolean is(String pod, Phase phase) {
+        return pods.containsKey(pod) && pods.get(pod).phase() == phase;
+    }
+
+    void enter(String name, Phase phase) {
+        pods.computeIfPresent(name, (key, pod) -> new Pod(changed(pod.ref()), pod.revision(), phase, ""));
+    }
+
+    /** Null unless a node runs in that pod, and has a ring. */
+    Node running(String pod) {
+        return pods.containsKey(pod) && pods.get(pod).runs() && disks.containsKey(pod) ? disks.get(pod).node : null;
+    }
+
+    Node activeOn(String pod) {
+        return nodes.stream().filter(node -> node.pod.equals(pod) && node.isActive()).findFirst().orElse(null);
+    }
+
+    List<Node> ownersBeside(String pod) {
+        return nodes.stream().filter(node -> node.owns() && !node.pod.equals(pod)).toList();
+    }
+
+    boolean hasItsData(Node node) {
+        return running(node.pod) == node && !node.refills;
+    }
+
+    Node admit(String pod, MemberStatus status) {
+        Node node = new Node();
+        node.id = "n" + (nodes.size() + 1);
+        node.pod = pod;
+        nodes.add(node);
+        disks.get(pod).node = node;
+        commit(node, status);
+        return node;
+    }
+
+    void commit(Node node, MemberStatus status) {
+        node.status = status;
+        ringVersion++;
+    }
+
+    /** Takes that pod one step further in its life. */
+    void advance(String name) {
+        Pod pod = pods.get(name);
+        Disk disk = disks.get(name);
+        if (pod == null) {
+            create(name);
+        } else if (pod.phase() == Phase.TERMINATING || !isWanted(name)) {
+            pods.remove(name);
+        } else if (disk == null || disk.lostSince != null) {
+            return;
+        } else if (pod.phase() == Phase.UNSCHEDULED) {
+            enter(name, Phase.STOPPED);
+        } else if (pod.phase() == Phase.STOPPED) {
+            start(pod, disk);
+        } else if (!cluster.isEmpty()) {
+            work(pod, disk);
+        }
+    }
+
+    private void create(String name) {
+        if (isWanted(name)) {
+            pods.put(name, new Pod(ref(name), revision, Phase.UNSCHEDULED, ""));
+            disks.computeIfAbsent(name, key -> {
+                Disk disk = new Disk();
+                disk.ref = ref(Claim.PREFIX + name);
+                return disk;
+            });
+        }
+    }
+
+    private void start(Pod pod, Disk disk) {
+        if (authority.files().isEmpty() || pod.revision().startsWith("bad")) {
+            return;
+        }
+        enter(pod.name(), Phase.RUNNING);
+        if (disk.node != null && !disk.node.isActive()) {
+            disk.rescued |= disk.node.status == MemberStatus.MEMBER_STATUS_REMOVED;
+            admit(pod.name(), MemberStatus.MEMBER_STATUS_JOINING);
+        } else if (disk.node != null) {
+            disk.node.lacksHints = true;
+        }
+    }
+
+    private void work(Pod pod, Disk disk) {
+        if (disk.node == null) {
+            Node member = activeOn(pod.name());
+            disk.node = member == null ? admit(pod.name(), MemberStatus.MEMBER_STATUS_JOINING) : member;
+            disk.node.refills = true;
+        } else if (disk.node.refills) {
+            disk.node.refills = false;
+        } else if (pod.phase() == Phase.RUNNING) {
+            enter(pod.name(), Phase.READY);
+        } else {
+            disk.node.lacksHints = false;
+        }
+    }
+
+    /** As the API server does, for the controller and for a drain. Returns false if the budget refuses. */
+    boolean evict(String name) {
+        long others = PODS.stream().filter(pod -> !pod.equals(name) && is(pod, Phase.READY)).count();
+        if (budget.minAvailable() == 0 || others < budget.minAvailable()) {
+            return false;
+        }
+        if (running(name) != null) {
+            assertThat(ownersBeside(name)).as("the budget lets a second node stop").allMatch(node -> is(node.pod, Phase.READY));
+        }
+        enter(name, Phase.TERMINATING);
+        return true;
+    }
+
+    GetClusterResponse viewOf(String pod) {
+        GetClusterResponse.Builder view = GetClusterResponse.newBuilder()
+                .setClusterId(cluster)
+                .setRingVersion(ringVersion)
+                .setPaused(paused)
+                .setNode(running(pod).id)
+                .setRescuedKeys(disks.get(pod).rescued ? 1 : 0)
+                .addAllVoters(List.of("n1", "n2", "n3"));
+        for (Node node : nodes) {
+            view.addMembersBuilder().setId(node.id).setStatus(node.status).setPeerAddress(node.pod + ".db-nodes:7401").setReachable(running(node.pod) == node);
+        }
+        return view.build();
+    }
+}

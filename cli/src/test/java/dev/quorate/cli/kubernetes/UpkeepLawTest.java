@@ -1,0 +1,87 @@
+package dev.quorate.cli.kubernetes;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.stream.LongStream;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.Seeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import dev.quorate.core.mistakes.WithMistakes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+/** The controller never deletes a claim outside its two cases, stops a second node, or bootstraps over data. {@link ModelSite} has those checks. */
+class UpkeepLawTest {
+    private static final int SEEDS = 200;
+
+    private static void stormAndHeal(long seed) {
+        ModelRun run = new ModelRun(seed);
+        run.storm(300);
+        run.healAndCheck();
+    }
+
+    @Test
+    void itDoesNoHarmUnderFaultsAndStaleAnswersAndFinishesAfterThem() {
+        Seeds.forEachSeed(SEEDS, UpkeepLawTest::stormAndHeal);
+    }
+
+    @Test
+    @Tag("full")
+    void itMayBeKilledBeforeAndAfterEachCall() {
+        int moments = lifeWithAKillAt(0);
+        assertThat(moments).isGreaterThan(200);
+        for (int moment = 1; moment <= moments; moment++) {
+            lifeWithAKillAt(moment);
+        }
+    }
+
+    /** A restore, a restart, a leave and a dead machine. Returns the number of moments. */
+    private static int lifeWithAKillAt(int moment) {
+        ModelRun run = new ModelRun(6);
+        AtomicInteger moments = new AtomicInteger();
+        run.site.interlude = () -> {
+            if (moments.incrementAndGet() == moment) {
+                throw new ModelRun.Killed();
+            }
+        };
+        run.calmSteps(20, false);
+        run.world.revision = "second";
+        run.calmSteps(30, false);
+        run.removeLast(MemberStatus.MEMBER_STATUS_LEFT);
+        run.calmSteps(5, false);
+        run.loseMachine("b-0");
+        run.calmSteps(40, true);
+        run.site.interlude = () -> {};
+
+        run.assertSettled();
+        assertThat(run.deletedClaims()).as("killed at moment %d", moment).containsExactly("data-a-1", "data-b-0");
+        assertThat(run.site.done).filteredOn(Task.Evict.class::isInstance).hasSize(4);
+        return moments.get();
+    }
+
+    @ParameterizedTest
+    @WithMistakes
+    @CsvSource({
+        "CA_OVER_DATA, a CA is made over data",
+        "FOUNDS_OVER_DATA, bootstrapped over data",
+        "FORGETS_THE_RESTORE, becomes an empty cluster",
+        "REPLACED_COUNTS_AS_LEFT, outside the two cases",
+        "IGNORES_RESCUED_WRITES, outside the two cases",
+        "TRUSTS_THE_MARKS_OF_ANOTHER_NODE, outside the two cases",
+        "IGNORES_OTHER_PODS, outside the two cases",
+        "NO_TIME_TO_RETURN, outside the two cases",
+        "NO_GATE, outside the two cases",
+        "IGNORES_THE_PAUSE, outside the two cases",
+        "TRUSTS_THE_PROBES, a second node is stopped",
+        "IGNORES_HINTS, a second node is stopped",
+        "DELETES_UNREADY_PODS, a pod that serves is deleted",
+        "BUDGET_COUNTS_PRESENT_PODS, the budget lets a second node stop",
+        "GIVES_TOKENS_AGAIN, a revoked token returns",
+    })
+    void theSeedsCatch(String mistake, String damage) {
+        Planted.during(mistake, () -> assertThatThrownBy(() -> LongStream.rangeClosed(1, SEEDS).forEach(UpkeepLawTest::stormAndHeal))
+                .hasMessageContaining(damage));
+    }
+}
