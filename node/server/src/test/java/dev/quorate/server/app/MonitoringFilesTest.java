@@ -67,6 +67,17 @@ class MonitoringFilesTest extends SingleNodeFixture {
                 .allMatch(help -> help.startsWith("Deprecated: quorate_"));
     }
 
+    /** A chart reads only its own files, and Helm warns of a link at every command. */
+    @Test
+    void theChartHasACopyOfTheAlerts() throws IOException {
+        Path copy = Path.of("../../deploy/helm/quorate/alerts.yaml");
+        String text = "# Generated from deploy/monitoring/alerts.yaml.\n" + Files.readString(ALERTS);
+        if (Boolean.getBoolean("docs.write")) {
+            Files.writeString(copy, text);
+        }
+        assertThat(copy).as("run this test with -Ddocs.write=true").hasContent(text);
+    }
+
     @Test
     void theDashboardFollowsItsTable() throws IOException {
         if (Boolean.getBoolean("docs.write")) {

@@ -1,0 +1,81 @@
+{{- /* What values.schema.json cannot say. */}}
+{{- $name := include "quorate.name" . }}
+{{- $min := int .Values.nodes.min }}
+{{- $sets := include "quorate.statefulSets" . | fromJsonArray }}
+{{- if not .Values.image.repository }}
+  {{- fail "image.repository is required: build distribution/Dockerfile, push it, and name it here" }}
+{{- end }}
+{{- if not (kindIs "slice" .Values.zones) }}
+  {{- fail "zones is required: write --set 'zones={a,b,c}' with the zones of your machines, or --set-json 'zones=[]' for one rack" }}
+{{- end }}
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,33}$" .Release.Name) }}
+  {{- fail "the name of the release must begin with a letter, and have at most 34 of a-z 0-9 -" }}
+{{- end }}
+{{- range $sets }}
+  {{- if gt (len .) 52 }}
+    {{- fail (printf "the release and zones give the name %s, but a StatefulSet's has at most 52 characters: choose a shorter release" .) }}
+  {{- end }}
+{{- end }}
+{{- if ne (len (uniq $sets)) (len $sets) }}
+  {{- fail "zones must differ in more than case and punctuation" }}
+{{- end }}
+{{- if lt $min (len $sets) }}
+  {{- fail (printf "nodes.min is %d, but each of the %d zones needs a node" $min (len $sets)) }}
+{{- end }}
+{{- if and .Values.nodes.max (lt (int .Values.nodes.max) $min) }}
+  {{- fail (printf "nodes.max is %d, which is below nodes.min of %d" (int .Values.nodes.max) $min) }}
+{{- end }}
+{{- $waits := dict "nodes.replaceAfter" .Values.nodes.replaceAfter "autoscaling.joinAfter" .Values.autoscaling.joinAfter "autoscaling.leaveAfter" .Values.autoscaling.leaveAfter }}
+{{- range $key, $wait := $waits }}
+  {{- if gt (mul (regexFind "[0-9]+" $wait | atoi) (get (dict "s" 1 "m" 60 "h" 3600 "d" 86400) (trunc -1 $wait))) (mul 7 86400) }}
+    {{- fail (printf "%s must be at most 7d, not %s" $key $wait) }}
+  {{- end }}
+{{- end }}
+{{- range $path := list "advertise" "listen" "metrics" "tls" "join.seeds" "join.host" "join.rack" "join.client" "join.peer" "join.admin" "join.again" "storage.dir" "snapshots.store" }}
+  {{- $parts := splitList "." $path }}
+  {{- $section := eq (len $parts) 1 | ternary $.Values.nodes.config (get $.Values.nodes.config (first $parts) | default dict) }}
+  {{- if hasKey $section (last $parts) }}
+    {{- fail (printf "nodes.config.%s is set by the chart: leave it out" $path) }}
+  {{- end }}
+{{- end }}
+{{- range list "helm-test" "snapshot-job" "redis-gateway" "anonymous" }}
+  {{- if hasKey $.Values.users . }}
+    {{- fail (printf "users.%s has a reserved name: choose another" .) }}
+  {{- end }}
+{{- end }}
+{{- with .Values.snapshots }}
+  {{- if and .store .claim }}
+    {{- fail "snapshots.store and snapshots.claim exclude each other" }}
+  {{- end }}
+  {{- if and (or .schedule $.Values.restore.snapshot) (not (or .store .claim)) }}
+    {{- fail "snapshots.schedule and restore.snapshot need snapshots.store or snapshots.claim" }}
+  {{- end }}
+{{- end }}
+{{- if .Values.redis.enabled }}
+  {{- if not (or .Values.redis.tlsSecret .Values.redis.insecure) }}
+    {{- fail "redis.enabled needs redis.tlsSecret, or redis.insecure=true for a password without TLS" }}
+  {{- end }}
+  {{- range .Values.redis.buckets }}
+    {{- if or (eq . "default") (ne (dig . "type" "linearizable" $.Values.buckets) "linearizable") }}
+      {{- fail (printf "redis.buckets names %s, whose type is not linearizable" .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if and .Values.outside.enabled (not .Values.outside.names) }}
+  {{- fail "outside.enabled needs outside.names, or clients would refuse the nodes' certificates" }}
+{{- end }}
+
+{{- $fixed := dict "zones" (.Values.zones | toStrings | sortAlpha | join ",") "storage.size" .Values.storage.size "storage.class" .Values.storage.class }}
+{{- range $key, $was := (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-fixed")).data }}
+  {{- if ne $was (get $fixed $key) }}
+    {{- $remedy := eq $key "storage.size" | ternary "set storage.enlargeTo for larger volumes" "restore a snapshot into another release to change it" }}
+    {{- fail (printf "%s is fixed at '%s' since the installation: %s" $key $was $remedy) }}
+  {{- end }}
+{{- end }}
+# Helm compares the values with these. For tools that only render the chart, the API server refuses the change.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "quorate.metadata" (list . "node" "-fixed") | nindent 2 }}
+immutable: true
+data: {{ toJson $fixed }}
