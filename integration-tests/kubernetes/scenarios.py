@@ -1,0 +1,280 @@
+"""What teams do to a cluster. Each function raises Wrong, or returns a remark."""
+
+import base64
+import concurrent.futures
+import math
+import re
+import socket
+import time
+from collections.abc import Callable
+
+import image
+from installation import WAIT, Chart, Installation
+from machines import HOST, ZONE
+from namespace import Namespace
+from waiting import PATIENCE_SECONDS, expect
+
+
+def rollout(site: Installation) -> str:
+    """A rolling restart with the probe's own delay fails no calls."""
+    site.serve()
+    site.machines.longest_probe_delay = math.inf
+    began = time.time()
+    site.restart()
+    site.expect_one_at_a_time(began)
+    site.expect_no_loss()
+    return site.application.expect_unnoticed(began)
+
+
+def drain(site: Installation) -> str:
+    """Two machines that are drained at once lose their pods in turn."""
+    site.serve()
+    site.machines.longest_probe_delay = math.inf
+    began, pods = time.time(), site.nodes()[:2]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(site.space.drain, [pod.machine for pod in pods]))
+    site.await_successors(pods)
+    site.expect_one_at_a_time(began)
+    site.expect_no_loss()
+    return site.application.expect_unnoticed(began)
+
+
+def new_addresses(site: Installation) -> str:
+    """All pods are deleted at once, and return with new addresses, and then with each other's."""
+    site.serve()
+    began = time.time()
+    for swapped in False, True:
+        pods = site.nodes()
+        site.machines.next_address = {pod.name: pods[index - 1].address for index, pod in enumerate(pods) if swapped}
+        site.space.shell("kubectl delete pod " + " ".join(pod.name for pod in pods))
+        site.await_members(len(pods))
+        site.application.await_served()
+    site.expect_no_loss()
+    return site.application.figures(began)
+
+
+def lost_claim(site: Installation) -> str:
+    """The first pod loses its volume, and fetches its data again."""
+    site.serve()
+    began, pods, claims = time.time(), site.nodes(), site.claims()
+    site.space.shell(f"kubectl delete pvc data-{pods[0].name} --wait=false; kubectl delete pod {pods[0].name}")
+    site.await_members(len(pods))
+    expect(site.claims() != claims, "the pod has kept its claim")
+    site.expect_no_loss()
+    return site.application.expect_unnoticed(began)
+
+
+def autoscale(site: Installation) -> str:
+    """The cluster grows with the traffic, survives an apply and a new token, shrinks, and grows again."""
+    site.serve()
+    began = time.time()
+    site.autoscale(3, 4, capacity=30)
+    site.await_members(4)
+    site.apply_again()
+    expect(sum(site.replicas()) == 4, "an apply changed the number of pods")
+    account = f"{site.name}-controller"
+    site.space.shell(f"kubectl get serviceaccount {account} -o yaml | kubectl replace --force -f -")
+    site.await_log("answered 401")
+    site.controller().volumes.token = {}
+    site.kvctl("autoscale set --capacity 100000")
+    site.space.until("the last pod is released", lambda: sum(site.replicas()) == 3)
+    site.autoscale(4, 4)
+    site.await_members(4)
+    site.expect_no_loss()
+    return site.application.expect_unnoticed(began)
+
+
+def install(site: Chart) -> str:
+    """Helm installs a cluster that serves, changes nothing when it is repeated, and restarts the pods in turn for a new setting."""
+    space = site.space
+    site.values |= {"buckets.sessions": {"type": "latest", "ttl": "1d"}}
+    site.install()
+    expect([pod.served_from < math.inf for pod in site.nodes()] == [True] * 3, "helm has not waited for three pods")
+    put, get = re.findall(f"exec {site.nodes()[0].name} -- kvctl (.*)", space.shell("helm get notes db"))
+    site.kvctl(f"{put} --bucket sessions")
+    space.shell(f"helm test db --timeout {PATIENCE_SECONDS}s")
+    before = site.state()
+    site.apply_again()
+    expect(site.state() == before, "the same values have changed something")
+    space.expect_refusal(site.helm("upgrade", {"zones": ["a", "b"]}), "zones is fixed")
+
+    began, former = time.time(), site.nodes()
+    site.upgrade({"nodes.config.logging.slow": "1s"})
+    expect([pod not in former and pod.served_from < math.inf for pod in site.nodes()] == [True] * 3, "helm has not waited for the restarts")
+    site.expect_one_at_a_time(began)
+    expect(site.kvctl(f"{get} --bucket sessions") == "world\n", "the first value is lost")
+
+    switches = {"redis.enabled": True, "redis.tlsSecret": "tls", "networkPolicy.enabled": True, "outside.enabled": True, "outside.names": ["kv.example.com"]}
+    rendered = Chart(space, "all").helm("template", switches | {"snapshots.claim": "backups", "snapshots.schedule": "@daily"})
+    validate = "kubectl create --dry-run=server --warnings-as-errors"
+    space.shell(f"{rendered} | {validate} -f -; {validate} -k deploy/kubernetes; {validate} -k deploy/kubernetes/redis")
+    return ""
+
+
+def one_apply(site: Chart) -> str:
+    """An apply alone, as Argo CD makes it, gives a cluster that serves, here without zones or cluster-wide rights. Further ones change nothing."""
+    site.values |= {"zones": [], "clusterWide.admissionPolicy": False, "clusterWide.readNodes": False}
+    apply = f"{site.helm('template --skip-tests')} | kubectl apply -f -"
+    site.space.shell(f"{apply}; kubectl rollout status deployment {site.name}-controller --timeout {PATIENCE_SECONDS}s")
+    site.serve()
+    before = site.state()
+    site.space.shell(f"{apply}; {apply} --server-side --force-conflicts")
+    site.application.await_served()
+    expect(site.state() == before, "an apply has changed something")
+    return ""
+
+
+def zone_fails(site: Chart) -> str:
+    """A cluster that has grown beyond three pods serves all keys without its largest zone."""
+    site.serve()
+    site.autoscale(4, 4)
+    site.await_members(4)
+    zones = [site.machines.labels[pod.machine][ZONE] for pod in site.nodes()]
+    for pod, zone in zip(site.nodes(), zones, strict=True):
+        if zones.count(zone) == 2:
+            site.machines.power_off(pod.machine)
+    remark = site.application.expect_unnoticed(time.time() + 20)
+    site.machines.reset()
+    site.await_members(4)
+    return remark
+
+
+def dead_machine(site: Chart) -> str:
+    """A machine dies with its local disk, and its Node is deleted. The pod starts elsewhere, and other machines can be drained."""
+    site.machines.volumes_stay_in = HOST
+    site.values |= {"nodes.max": 6, "nodes.replaceAfter": "1m"}
+    site.serve()
+    dead, claims = site.nodes()[1], site.claims()
+    site.machines.power_off(dead.machine)
+    site.space.shell(f"kubectl delete node {dead.machine}")
+    site.await_successors([dead])
+    site.await_members(3)
+    renewed = [name for name, uid in site.claims().items() if claims.get(name) != uid]
+    expect(renewed == [f"data-{dead.name}"], f"these claims are new: {renewed}")
+    expect("has no machine: 0/" in site.controller().log.read_text(), "the log lacks the scheduler's reason")
+    site.expect_no_loss()
+    site.space.drain(site.nodes()[2].machine)
+    site.machines.reset()
+    site.await_members(3)
+    return ""
+
+
+def scale_down(site: Chart) -> str:
+    """Neither kubectl scale nor a replace takes pods away. A lower value does, and their claims go too."""
+    site.autoscale(5, 5)
+    site.serve()
+    began, claims = time.time(), site.claims()
+    site.space.expect_refusal(f"kubectl scale statefulset {site.name}-a --replicas 1", "nodes.min")
+    for template, words in ("nodes", "nodes.min"), ("secrets", "erase credentials"):
+        site.space.expect_refusal(f"{site.helm('template')} -s templates/{template}.yaml | kubectl replace --dry-run=server -f -", words)
+    site.autoscale(3, 3)
+    site.await_members(3)
+    site.space.until("only the first claims are left", lambda: site.claims() == {name: uid for name, uid in claims.items() if name.endswith("-0")})
+    site.expect_no_loss()
+    return site.application.expect_unnoticed(began)
+
+
+def two_clusters(site: Chart) -> str:
+    """A second release in the namespace has its own cluster and CA."""
+    site.serve()
+    second = Chart(site.space, "db-b")
+    second.install()
+    second.await_members(3)
+    site.await_members(len(site.nodes()))
+    expect(not second.kvctl("scan --keys-only"), "the second cluster has keys")
+    expect(second.secrets()[f"{second.name}-ca"] != site.secrets()[f"{site.name}-ca"], "both have the same CA")
+    site.space.shell("helm uninstall db-b")
+    site.expect_no_loss()
+    return ""
+
+
+def bad_image(site: Chart) -> str:
+    """An image that is missing stops no node, one that crashes stops one, and a rollback mends both."""
+    site.serve()
+    began, former = time.time(), site.nodes()
+    site.space.shell(site.helm("upgrade", {"image.tag": image.MISSING}))
+    site.space.until("a pod waits for the image", lambda: any(pod.tag == image.MISSING for pod in site.space.pods_ever(".*")))
+    site.space.shell(f"helm rollback db {WAIT}")
+    expect(site.nodes() == former, "a node has stopped for a missing image")
+    site.space.shell(site.helm("upgrade", {"image.tag": image.CRASHING}))
+    site.await_log("restarts later.*CrashLoopBackOff")
+    expect(not site.controller().ready, "the controller is ready")
+    site.space.shell(f"helm rollback db {WAIT}")
+    expect(site.nodes()[1:] == former[1:], "a second node has stopped")
+    site.await_members(len(former))
+    site.expect_no_loss()
+    return site.application.expect_unnoticed(began)
+
+
+def larger_volumes(site: Chart) -> str:
+    """The claims grow while their pods run."""
+    site.serve()
+    pods = site.nodes()
+    site.space.expect_refusal(site.helm("upgrade", {"storage.size": "30Gi"}), "storage.enlargeTo")
+    site.upgrade({"storage.enlargeTo": "30Gi"})
+    claims = site.space.objects("persistentvolumeclaims")
+    sizes = {claims[f"data-{pod.name}"]["spec"]["resources"]["requests"]["storage"] for pod in pods}
+    expect(sizes == {"30Gi"}, f"the claims ask for {sizes}")
+    expect(site.nodes() == pods, "a pod has restarted")
+    return ""
+
+
+def reinstall(site: Chart) -> str:
+    """After an uninstall, a new installation has all four members, the data and the credentials."""
+    site.autoscale(4, 4)
+    site.serve()
+    before = site.claims(), site.secrets()
+    site.space.shell(f"helm uninstall db {WAIT}")
+    site.space.until("all pods are gone", lambda: not any(re.fullmatch(site.node_pattern, name) for name in site.space.objects("pods")))
+    site.values |= {"nodes.min": 3, "autoscaling.leaveAfter": "1h"}
+    site.install()
+    site.values |= {"autoscaling.leaveAfter": "20s"}
+    site.await_members(4)
+    expect((site.claims(), site.secrets()) == before, "claims or Secrets have changed")
+    site.application.await_served()
+    site.expect_no_loss()
+    return ""
+
+
+def snapshot(site: Chart) -> str:
+    """The CronJob stores a snapshot. In another namespace, a wrong name gives no cluster, and the right one gives the data."""
+    spec = {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
+    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backups"}, "spec": spec}
+    site.space.create(claim)
+    site.upgrade({"snapshots.claim": "backups"})
+    site.serve()
+    written = site.application.written()
+    site.upgrade({"snapshots.schedule": "* * * * *"})
+    site.space.until("a job has succeeded", lambda: any(job["status"].get("succeeded") for job in site.space.objects("jobs", "apis/batch/v1").values()))
+    name = site.kvctl("snapshot ls --stored").splitlines()[1].split()[0]
+    copy = Chart(Namespace(site.machines, f"{site.space.name}-copy"))
+    copy.values |= {"snapshots.claim": "backups", "nodes.min": len(site.nodes())}
+    site.space.remove()
+    try:
+        copy.space.create(claim)
+        for value, words in ("mistyped", "kvctl: .*mistyped"), ("", "restore of mistyped has not succeeded"):
+            copy.upgrade({"restore.snapshot": value}, wait="")
+            copy.await_log(words)
+        copy.upgrade({"restore.snapshot": name})
+        copy.expect_no_loss(written)
+        copy.space.shell("helm test db")
+    finally:
+        copy.space.remove()
+    return f"{len(written)} keys"
+
+
+def redis(site: Chart) -> str:
+    """The gateway gets its bucket, user and password, and serves."""
+    site.upgrade({"redis.enabled": True, "redis.insecure": True, "redis.replicas": 1})
+    password = base64.b64decode(site.secrets()[f"{site.name}-user-redis-gateway"]["passwords"])
+    with socket.create_connection((site.space.pod(f"{site.name}-redis.*").address, 6379), PATIENCE_SECONDS) as connection:
+        connection.sendall(b"AUTH " + password + b"\r\nSET hello world\r\nGET hello\r\nQUIT\r\n")
+        answers = connection.makefile().read().split()
+    expect(answers == ["+OK", "+OK", "$5", "world", "+OK"], f"the gateway answers {answers}")
+    return ""
+
+
+OF_BOTH: list[Callable[[Installation], str]] = [rollout, drain, new_addresses, lost_claim, autoscale]
+OF_THE_CHART: list[Callable[[Chart], str]] = [
+    install, one_apply, zone_fails, dead_machine, scale_down, two_clusters, bad_image, larger_volumes, reinstall, snapshot, redis,
+]
