@@ -76,7 +76,9 @@ need_tools() {
     if [ "$(id -u)" = 0 ] && has apt-get; then
         install_from_debian
     fi
-    has_kubectl || from_conda kubernetes-client kubectl
+    has_kubectl || from_conda kubernetes-client==1.34.3 kubectl
+    has kube-apiserver || from_conda kubernetes-server==1.34.3 kube-apiserver kube-controller-manager kube-scheduler
+    has helm || from_conda kubernetes-helm==4.2.0 helm
     has_valkey || from_conda "valkey-server==$valkey_version" valkey-server
     has weed || from_conda seaweedfs weed
     has actionlint || from_conda actionlint actionlint
@@ -88,6 +90,8 @@ need_tools() {
         has promtool || echo promtool
         has weed || echo seaweedfs
         has_valkey || echo "valkey-server $valkey_version"
+        has kube-apiserver || echo kubernetes-server
+        has helm || echo helm
         has_kubectl || echo 'kubectl 1.24 or newer'
     )
     [ -n "$missing" ] || return 0

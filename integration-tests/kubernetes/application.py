@@ -29,7 +29,9 @@ class Application:
     def start(self, seed: str, secret: str) -> None:
         self.space.shell(f"""javac -J-XX:TieredStopAtLevel=1 -proc:none -cp '{self.space.machines.image.package}/lib/*' -d . '{Path(__file__).parent}/Shop.java'
             kubectl create secret generic shop-class --from-file=Shop.class""")
-        self.space.start("shop", f"java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp /secret:/usr/lib/quorate/lib/* Shop {seed}", [secret, "shop-class"])
+        self.space.start(
+            "shop", f"java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp /secret:/usr/lib/quorate/lib/* Shop {seed}", [secret, "shop-class"]
+        )
 
     def calls(self, since: float = 0) -> list[Call]:
         rows = re.findall(r"^(\d+) (put|get) (k\d+) (\w+)\n", self.space.pod("shop").log.read_text(), re.MULTILINE)

@@ -75,7 +75,9 @@ class ControlPlane:
             self.of_thread.connection = http.client.HTTPSConnection(GATEWAY, PORT, context=self.trust)
         connection: http.client.HTTPSConnection = self.of_thread.connection
         kind = "application/strategic-merge-patch+json" if method == "PATCH" else "application/json"
-        connection.request(method, path, json.dumps(body) if body else None, {"Authorization": f"Bearer {self.token}", "Content-Type": kind})
+        connection.request(
+            method, path, json.dumps(body) if body else None, {"Authorization": f"Bearer {self.token}", "Content-Type": kind}
+        )
         return connection.getresponse()
 
     def attempt(self, method: str, path: str, body: Json | None = None) -> tuple[int, bytes]:

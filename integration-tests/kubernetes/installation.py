@@ -55,7 +55,11 @@ class Installation(abc.ABC):
         self.space.until(f"the controller logs '{pattern}'", lambda: re.search(pattern, self.controller().log.read_text()))
 
     def replicas(self) -> list[int]:
-        return [each["spec"]["replicas"] for name, each in self.space.objects("statefulsets", "apis/apps/v1").items() if name.startswith(self.name)]
+        return [
+            each["spec"]["replicas"]
+            for name, each in self.space.objects("statefulsets", "apis/apps/v1").items()
+            if name.startswith(self.name)
+        ]
 
     def claims(self) -> dict[str, str]:
         """The uids, by name."""
@@ -90,7 +94,9 @@ class Installation(abc.ABC):
 
     def await_successors(self, former: list[Pod]) -> None:
         self.space.until("the former pods have ended", lambda: all(pod.must_end() for pod in former))
-        self.space.until("their successors are ready", lambda: {pod.name for pod in former} <= {pod.name for pod in self.nodes() if pod.ready})
+        self.space.until(
+            "their successors are ready", lambda: {pod.name for pod in former} <= {pod.name for pod in self.nodes() if pod.ready}
+        )
 
     def expect_one_at_a_time(self, since: float) -> None:
         pods = self.space.pods_ever(self.node_pattern)
@@ -166,17 +172,23 @@ class Manifests(Installation):
     def install(self) -> None:
         self.space.shell("""kvctl cert ca --out ca.pem; kubectl create secret generic quorate-ca --from-file=ca.pem
             kubectl apply -k deploy/kubernetes; kubectl scale statefulset quorate --replicas 3""")
-        self.space.until("the pods wait for a cluster", lambda: sum("waits for a cluster" in pod.log.read_text() for pod in self.nodes()) == 3)
+        self.space.until(
+            "the pods wait for a cluster", lambda: sum("waits for a cluster" in pod.log.read_text() for pod in self.nodes()) == 3
+        )
         self.kvctl("cluster init --nodes 3 --slots 64")
         self.await_members(3)
         (self.space.folder / "token").write_text(self.kvctl("user add shop --write default"))
-        self.space.shell("kvctl --ca ca.pem cert show --out ca.crt; kubectl create secret generic quorate-user-shop --from-file=ca.crt --from-file=token")
+        self.space.shell(
+            "kvctl --ca ca.pem cert show --out ca.crt; kubectl create secret generic quorate-user-shop --from-file=ca.crt --from-file=token"
+        )
 
     def apply_again(self) -> None:
         self.space.shell("kubectl apply -k deploy/kubernetes; kubectl apply --server-side --force-conflicts -k deploy/kubernetes")
 
     def restart(self) -> None:
-        self.space.shell(f"kubectl rollout restart statefulset quorate; kubectl rollout status statefulset quorate --timeout {PATIENCE_SECONDS}s")
+        self.space.shell(
+            f"kubectl rollout restart statefulset quorate; kubectl rollout status statefulset quorate --timeout {PATIENCE_SECONDS}s"
+        )
 
     def autoscale(self, least: int, most: int, capacity: int = 0) -> None:
         """The controller gets exactly the rule that the manual names."""
@@ -186,5 +198,7 @@ class Manifests(Installation):
             self.space.shell(f"""kubectl create serviceaccount {name}
                 kubectl create role {name} --verb get,patch --resource statefulsets.apps/scale --resource-name quorate
                 kubectl create rolebinding {name} --role {name} --serviceaccount {self.space.name}:{name}""")
-            command = "kvctl -e quorate:7400 --ca /secret/ca.pem autoscale run --machines kubernetes --statefulset quorate --act --interval 5s"
+            command = (
+                "kvctl -e quorate:7400 --ca /secret/ca.pem autoscale run --machines kubernetes --statefulset quorate --act --interval 5s"
+            )
             self.space.start(name, command, ["quorate-ca"], name)

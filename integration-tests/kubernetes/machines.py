@@ -64,7 +64,10 @@ class Machines:
         leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
         while True:
             for name in list(self.alive):
-                lease = {"metadata": {"name": name}, "spec": {"holderIdentity": name, "leaseDurationSeconds": 40, "renewTime": now(".000000")}}
+                lease = {
+                    "metadata": {"name": name},
+                    "spec": {"holderIdentity": name, "leaseDurationSeconds": 40, "renewTime": now(".000000")},
+                }
                 if not self.api.call("PATCH", f"{leases}/{name}", lease):
                     self.api.call("POST", leases, lease)
             time.sleep(10)

@@ -49,7 +49,9 @@ class Namespace:
         self.shell("kubectl create -f -", json.dumps(manifest))
 
     def objects(self, kind: str, group: str = "api/v1") -> dict[str, Json]:
-        return {each["metadata"]["name"]: each for each in self.machines.api.call("GET", f"/{group}/namespaces/{self.name}/{kind}")["items"]}
+        return {
+            each["metadata"]["name"]: each for each in self.machines.api.call("GET", f"/{group}/namespaces/{self.name}/{kind}")["items"]
+        }
 
     def until(self, what: str, condition: Callable[[], T], pause: float = 1) -> T:
         began = time.monotonic()
@@ -86,7 +88,9 @@ class Namespace:
             "serviceAccountName": account,
             "terminationGracePeriodSeconds": 1,
             "securityContext": {"runAsNonRoot": True, "runAsUser": 10001, "fsGroup": 10001, "seccompProfile": {"type": "RuntimeDefault"}},
-            "volumes": [{"name": "secret", "projected": {"defaultMode": 0o440, "sources": [{"secret": {"name": each}} for each in secrets]}}],
+            "volumes": [
+                {"name": "secret", "projected": {"defaultMode": 0o440, "sources": [{"secret": {"name": each}} for each in secrets]}}
+            ],
             "containers": [container],
         }
         self.create({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec})

@@ -108,7 +108,9 @@ class Pod:
         self.report("Running", running, "readinessProbe" not in self.container)
         refreshed = time.monotonic()
         probes = {kind: probe for kind, probe in self.container.items() if kind.endswith("Probe")}
-        due = {kind: refreshed + min(probe.get("initialDelaySeconds", 0), self.machines.longest_probe_delay) for kind, probe in probes.items()}
+        due = {
+            kind: refreshed + min(probe.get("initialDelaySeconds", 0), self.machines.longest_probe_delay) for kind, probe in probes.items()
+        }
         failures = dict.fromkeys(probes, 0)
         while self.runs() and not self.must_end():
             for kind in ["startupProbe"] if "startupProbe" in due else list(due):
@@ -134,7 +136,10 @@ class Pod:
         entry_point = "false" if self.tag == image.CRASHING else "kvnode"
         command = map(self.expand, self.container.get("command", [entry_point]) + self.container.get("args", []))
         mounts = [(source, target, "ro") for source, target in self.machines.image.mounts]
-        mounts += [(self.volumes.folders[each["name"]], each["mountPath"], "ro" if each.get("readOnly") else "rw") for each in self.container["volumeMounts"]]
+        mounts += [
+            (self.volumes.folders[each["name"]], each["mountPath"], "ro" if each.get("readOnly") else "rw")
+            for each in self.container["volumeMounts"]
+        ]
         domain = f"{self.namespace}.svc.cluster.local"
         full_name = f"{self.name}.{self.spec['subdomain']}.{domain}" if "subdomain" in self.spec else ""
         script = f"""mount -t tmpfs -o mode=755 root root; cd root; mkdir etc proc dev; mkdir -m 1777 tmp; ln -s usr/bin usr/lib usr/lib64 .
@@ -147,11 +152,19 @@ class Pod:
             exec chroot . {shlex.join([*self.as_user(), *command])}"""
         apart = ["nsenter", f"--net=/run/netns/{self.link}", "unshare", "--mount", "--uts", "--pid", "--kill-child"]
         with self.log.open("a") as log:
-            return subprocess.Popen([*apart, "sh", "-ec", script], cwd=self.folder, env=self.variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            return subprocess.Popen(
+                [*apart, "sh", "-ec", script], cwd=self.folder, env=self.variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+            )
 
     def as_user(self) -> list[str]:
         ids = self.spec["securityContext"]
-        return ["setpriv", f"--reuid={ids['runAsUser']}", f"--regid={ids.get('runAsGroup', 0)}", f"--groups={ids['fsGroup']}", "--no-new-privs"]
+        return [
+            "setpriv",
+            f"--reuid={ids['runAsUser']}",
+            f"--regid={ids.get('runAsGroup', 0)}",
+            f"--groups={ids['fsGroup']}",
+            "--no-new-privs",
+        ]
 
     def first_process(self) -> str:
         """Empty if there is none."""

@@ -104,7 +104,13 @@ def install(site: Chart) -> str:
     site.expect_one_at_a_time(began)
     expect(site.kvctl(f"{get} --bucket sessions") == "world\n", "the first value is lost")
 
-    switches = {"redis.enabled": True, "redis.tlsSecret": "tls", "networkPolicy.enabled": True, "outside.enabled": True, "outside.names": ["kv.example.com"]}
+    switches = {
+        "redis.enabled": True,
+        "redis.tlsSecret": "tls",
+        "networkPolicy.enabled": True,
+        "outside.enabled": True,
+        "outside.names": ["kv.example.com"],
+    }
     rendered = Chart(space, "all").helm("template", switches | {"snapshots.claim": "backups", "snapshots.schedule": "@daily"})
     validate = "kubectl create --dry-run=server --warnings-as-errors"
     space.shell(f"{rendered} | {validate} -f -; {validate} -k deploy/kubernetes; {validate} -k deploy/kubernetes/redis")
@@ -142,7 +148,7 @@ def zone_fails(site: Chart) -> str:
 def dead_machine(site: Chart) -> str:
     """A machine dies with its local disk, and its Node is deleted. The pod starts elsewhere, and other machines can be drained."""
     site.machines.volumes_stay_in = HOST
-    site.values |= {"nodes.max": 6, "nodes.replaceAfter": "1m"}
+    site.values |= {"nodes.max": 6, "nodes.replaceAfter": "2m"}
     site.serve()
     dead, claims = site.nodes()[1], site.claims()
     site.machines.power_off(dead.machine)
@@ -169,7 +175,9 @@ def scale_down(site: Chart) -> str:
         site.space.expect_refusal(f"{site.helm('template')} -s templates/{template}.yaml | kubectl replace --dry-run=server -f -", words)
     site.autoscale(3, 3)
     site.await_members(3)
-    site.space.until("only the first claims are left", lambda: site.claims() == {name: uid for name, uid in claims.items() if name.endswith("-0")})
+    site.space.until(
+        "only the first claims are left", lambda: site.claims() == {name: uid for name, uid in claims.items() if name.endswith("-0")}
+    )
     site.expect_no_loss()
     return site.application.expect_unnoticed(began)
 
@@ -245,7 +253,9 @@ def snapshot(site: Chart) -> str:
     site.serve()
     written = site.application.written()
     site.upgrade({"snapshots.schedule": "* * * * *"})
-    site.space.until("a job has succeeded", lambda: any(job["status"].get("succeeded") for job in site.space.objects("jobs", "apis/batch/v1").values()))
+    site.space.until(
+        "a job has succeeded", lambda: any(job["status"].get("succeeded") for job in site.space.objects("jobs", "apis/batch/v1").values())
+    )
     name = site.kvctl("snapshot ls --stored").splitlines()[1].split()[0]
     copy = Chart(Namespace(site.machines, f"{site.space.name}-copy"))
     copy.values |= {"snapshots.claim": "backups", "nodes.min": len(site.nodes())}
@@ -276,5 +286,15 @@ def redis(site: Chart) -> str:
 
 OF_BOTH: list[Callable[[Installation], str]] = [rollout, drain, new_addresses, lost_claim, autoscale]
 OF_THE_CHART: list[Callable[[Chart], str]] = [
-    install, one_apply, zone_fails, dead_machine, scale_down, two_clusters, bad_image, larger_volumes, reinstall, snapshot, redis,
+    install,
+    one_apply,
+    zone_fails,
+    dead_machine,
+    scale_down,
+    two_clusters,
+    bad_image,
+    larger_volumes,
+    reinstall,
+    snapshot,
+    redis,
 ]

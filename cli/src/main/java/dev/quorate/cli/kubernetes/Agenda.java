@@ -54,7 +54,7 @@ record Agenda(Installation installation, Resources resources, Answers answers, R
         Stream<String> seen = Stream.concat(
                 resources.claims().stream().map(claim -> claim.marks().cluster()),
                 answers.byPod().values().stream().map(answer -> answer.view().getClusterId()));
-        return Stream.concat(Stream.of(memory.cluster()), seen).filter(id -> !id.isEmpty()).distinct().toList();
+        return Stream.concat(Stream.of(memory.cluster()), seen).filter(id -> !id.isEmpty()).distinct().sorted().toList();
     }
 
     /** By rack, the pod that is about to return with a new volume. The cluster would ask for an additional one, since it knows nothing of that. */

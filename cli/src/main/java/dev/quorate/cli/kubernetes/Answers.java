@@ -71,7 +71,9 @@ record Answers(SortedMap<String, Answer> byPod, Map<String, String> silences, @N
 
     /** By the address, since an operator can change the host label. */
     static String podOf(Member member) {
-        return member.getPeerAddress().split("[.:]", 2)[0];
+        String address = member.getPeerAddress();
+        int dot = address.indexOf('.');
+        return dot < 0 ? address : address.substring(0, dot);
     }
 
     /** Empty if the member itself says that it has all its data. */

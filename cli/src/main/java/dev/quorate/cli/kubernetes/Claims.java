@@ -12,8 +12,10 @@ import dev.quorate.cli.kubernetes.Resources.Pod;
 record Claims(Resources resources, Answers answers) {
     List<Task> marks() {
         List<Task> tasks = new ArrayList<>();
+        boolean confirmed = answers.isConfirmed();
+        List<String> inUse = answers.active().stream().map(Answers::podOf).toList();
         for (Claim claim : resources.claims()) {
-            Marks due = dueMarks(claim);
+            Marks due = dueMarks(claim, confirmed ? !inUse.contains(claim.pod()) : claim.marks().former());
             if (!due.equals(claim.marks())) {
                 tasks.add(new Task.MarkClaim(claim.ref(), due,
                         "mark " + claim.ref().name() + " as the disk of " + (due.former() ? "the former member " : "") + due.node()
@@ -23,15 +25,12 @@ record Claims(Resources resources, Answers answers) {
         return tasks;
     }
 
-    private Marks dueMarks(Claim claim) {
+    private Marks dueMarks(Claim claim, boolean former) {
         Marks marks = claim.marks();
         Answer answer = answers.byPod().get(claim.pod());
         if (answer == null && !marks.hasData()) {
             return marks;
         }
-        boolean former = answers.isConfirmed()
-                ? answers.on(claim.pod()).stream().noneMatch(ClusterChanges::takesPart)
-                : marks.former();
         if (answer == null) {
             return new Marks(marks.cluster(), marks.node(), marks.rescued(), former, "");
         }

@@ -34,15 +34,18 @@ record Installation(
 
     /** @param founders its share of the fewest nodes */
     record Rack(String name, String statefulSet, int founders) {
+        private static final Pattern ORDINAL = Pattern.compile("[0-9]{1,4}");
+
         String pod(int ordinal) {
             return statefulSet + "-" + ordinal;
         }
 
         /** The replicas that its StatefulSet needs to have that pod; 0 for a pod of another. */
         int replicasWith(String pod) {
-            return pod.matches(Pattern.quote(statefulSet) + "-[0-9]{1,4}")
-                    ? Integer.parseInt(pod.substring(statefulSet.length() + 1)) + 1
-                    : 0;
+            int dash = pod.lastIndexOf('-');
+            String ordinal = pod.substring(dash + 1);
+            boolean isOurs = dash == statefulSet.length() && pod.startsWith(statefulSet) && ORDINAL.matcher(ordinal).matches();
+            return isOurs ? Integer.parseInt(ordinal) + 1 : 0;
         }
     }
 

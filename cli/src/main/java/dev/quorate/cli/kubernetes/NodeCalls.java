@@ -123,11 +123,8 @@ final class NodeCalls implements Closeable {
 
     void perform(Task.OfCluster task) {
         if (task instanceof Task.Found found) {
-            List<String> command = new ArrayList<>(List.of("cluster", "init", "--nodes=" + found.nodes(), "--wait=15s"));
-            if (!found.snapshot().isEmpty()) {
-                command.add("--from-snapshot=" + found.snapshot());
-            }
-            run(command, installation.initOptions());
+            String source = found.snapshot().isEmpty() ? "--nodes=" + found.nodes() : "--from-snapshot=" + found.snapshot();
+            run(List.of("cluster", "init", source), installation.initOptions());
         } else if (task instanceof Task.Configure configure) {
             run(List.of("autoscale", "set"), configure.options());
         } else if (task instanceof Task.CreateBucket create) {

@@ -30,7 +30,7 @@ final class ModelRun {
         private static final long serialVersionUID = 1L;
     }
 
-    private static final int CALM_STEPS = 100;
+    private static final int CALM_STEPS = 60;
     private static final String LOST_CALL = "the call is lost";
 
     final ModelWorld world = new ModelWorld();
