@@ -61,7 +61,7 @@ users: {}
 snapshots:
   # s3://BUCKET/PREFIX. Its endpoint and region belong into nodes.config.snapshots.
   store: ""
-  # In place of store: a claim with the mode ReadWriteMany.
+  # In place of store: a claim with the mode ReadWriteMany, which the user 10001 may write.
   claim: ""
   # Adds a CronJob, such as "17 3 * * *".
   schedule: ""
@@ -101,7 +101,7 @@ networkPolicy:
   clients: []
   monitors: []
 
-# A Service for the client port alone.
+# A Service for the client port alone. It leads only to ready pods. With one rack, none may be ready while the slots of a replaced node are restored.
 outside:
   enabled: false
   type: LoadBalancer

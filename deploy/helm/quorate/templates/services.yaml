@@ -37,7 +37,6 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.outside.type }}
-  publishNotReadyAddresses: true
   selector:
     {{- include "quorate.labels" (list . "node") | nindent 4 }}
   ports:

@@ -144,8 +144,7 @@ final class ResourceReader {
     }
 
     List<Claim> claims(List<Pod> pods) throws IOException, InterruptedException {
-        List<Fields> found = list(paths.claims(), installation.selector(), claim -> claim);
-        found.removeIf(claim -> !ref(claim).name().startsWith(Claim.PREFIX));
+        List<Fields> found = list(paths.claims(), "", claim -> Optional.of(claim).filter(this::isOurs)).stream().flatMap(Optional::stream).toList();
         Set<String> mounted = new TreeSet<>();
         pods.stream().filter(pod -> pod.phase() != Pod.Phase.UNSCHEDULED).forEach(pod -> mounted.add(Claim.PREFIX + pod.name()));
         if (!found.stream().allMatch(claim -> mounted.contains(ref(claim).name()))) {
@@ -160,6 +159,16 @@ final class ResourceReader {
                     mayBeLost ? lostMachine(claim.text("spec", "volumeName")) : "", marks(claim)));
         }
         return claims;
+    }
+
+    /** A StatefulSet does not label a claim that somebody has made for it, such as for a retained volume. The labels find those of former zones. */
+    private boolean isOurs(Fields claim) {
+        String name = ref(claim).name();
+        boolean labelled = Stream.of(installation.selector().split(",", -1))
+                .map(label -> label.split("=", 2))
+                .allMatch(label -> claim.text("metadata", "labels", label[0]).equals(label[1]));
+        return name.startsWith(Claim.PREFIX)
+                && (labelled || installation.racks().stream().anyMatch(rack -> rack.replicasWith(name.substring(Claim.PREFIX.length())) > 0));
     }
 
     private static List<String> mountedClaims(Fields pod) {

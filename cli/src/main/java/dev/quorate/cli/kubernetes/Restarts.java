@@ -50,10 +50,20 @@ record Restarts(Resources resources, Answers answers) {
 
     /** These need not wait for their turn, so going back to the former values mends a bad image or setting. */
     List<Task> ofPodsThatCannotStart() {
+        boolean suspect = isTemplateSuspect();
         return outdated()
                 .filter(this::servesNobody)
+                .filter(pod -> !suspect || !resources.hasData(pod.name()))
                 .<Task>map(pod -> new Task.DeletePod(pod.ref(), "delete the pod " + pod.name() + ", which is outdated and does not serve"))
                 .toList();
+    }
+
+    /** Whether the new template has cost a member, and works for none. A sound pod that has merely crashed must then keep the one that it has. */
+    private boolean isTemplateSuspect() {
+        List<String> renewed = resources.pods().stream().filter(pod -> !resources.isOutdated(pod)).map(Pod::name).toList();
+        return renewed.stream().noneMatch(answers.byPod()::containsKey)
+                && renewed.stream().flatMap(pod -> resources.claimOf(pod).stream())
+                        .anyMatch(claim -> claim.marks().hasData() && claim.lostMachine().isEmpty());
     }
 
     private Stream<Pod> outdated() {

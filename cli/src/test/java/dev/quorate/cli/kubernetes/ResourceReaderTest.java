@@ -1,5 +1,6 @@
 package dev.quorate.cli.kubernetes;
 
+import dev.quorate.cli.kubernetes.Installation.Rack;
 import dev.quorate.cli.kubernetes.Resources.Claim;
 import org.junit.jupiter.params.provider.CsvSource;
 import com.google.gson.JsonObject;
@@ -13,14 +14,15 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 /** The kinds of volume and the states of pods that the rig's stand-ins do not make. */
 class ResourceReaderTest {
-    private static final String CLAIMS = "{items: [{metadata: {name: data-db-0}, spec: {volumeName: v}, status: {phase: Bound}}]}";
+    private static final String CLAIMS = "{items: [{metadata: {name: data-db-0}, spec: {volumeName: v}, status: {phase: Bound}},"
+ + "{metadata: {name: data-db-b-0, labels: {a: other}}}, {metadata: {name: data-db-former-0, labels: {a: b}}}]}";
 
     private static JsonObject json(String text) {
         return JsonParser.parseString(text).getAsJsonObject();
     }
 
     /** The Node m1 has lost its labels, and another one has the label m2. */
-    private static Claim claim(String volume, String secondPageOfPods) throws Exception {
+    private static List<Claim> claims(String volume, String secondPageOfPods) throws Exception {
         Map<String, String> answers = Map.of(
                 ".*/persistentvolumeclaims\\?.*", CLAIMS,
                 ".*/pods\\?.*continue=", "{metadata: {continue: more}}",
@@ -29,10 +31,10 @@ class ResourceReaderTest {
                 ".*/nodes/m1", "{}",
                 ".*/nodes\\?.*%3Dm2&.*", "{items: [{}]}",
                 ".*/nodes\\?.*%3D(?!m2).*", "{}");
-        Installation installation = new Installation("db", "a=b", "", List.of(), "", List.of(), List.of(), List.of(), List.of(),
+        Installation installation = new Installation("db", "a=b", "", List.of(new Rack("rack1", "db", 3)), "", List.of(), List.of(), List.of(), List.of(),
                 new Installation.Volumes(0, true, List.of("topolvm.io")));
         ResourceReader.Server server = path -> answers.keySet().stream().filter(path::matches).findFirst().map(found -> json(answers.get(found)));
-        return new ResourceReader(server, new ApiPaths("shop"), installation).claims(List.of()).get(0);
+        return new ResourceReader(server, new ApiPaths("shop"), installation).claims(List.of());
     }
 
     @ParameterizedTest
@@ -52,15 +54,20 @@ class ResourceReaderTest {
         String term = "{matchExpressions: [{key: '" + label + "', operator: " + operator + ", values: [" + values + "]}]}";
         String volume = "{spec: {" + source + ", nodeAffinity: {required: {nodeSelectorTerms: [" + term + "]}}}}";
 
-        assertThat(claim(volume, "{}").lostMachine()).isEqualTo(lost);
+        assertThat(claims(volume, "{}").get(0).lostMachine()).isEqualTo(lost);
+    }
+
+    @Test
+    void aClaimIsOursByItsNameOrByItsLabels() throws Exception {
+        assertThat(claims("{}", "{}")).extracting(Claim::pod).containsExactly("db-0", "db-former-0");
     }
 
     @Test
     void thePodOfAStrangerCountsAsAUseOfTheClaim() throws Exception {
         String pods = "{items: [{spec: {nodeName: m1, volumes: [{persistentVolumeClaim: {claimName: data-db-0}}]}}]}";
 
-        assertThat(claim("{}", pods).mounted()).isTrue();
-        assertThat(claim("{}", "{}").mounted()).isFalse();
+        assertThat(claims("{}", pods).get(0).mounted()).isTrue();
+        assertThat(claims("{}", "{}").get(0).mounted()).isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.quorate.cli.kubernetes;
 
+import dev.quorate.cli.kubernetes.Resources.Pod;
 import java.util.concurrent.atomic.AtomicInteger;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.util.List;
@@ -13,6 +14,19 @@ class UpkeepTest {
         run.calmSteps(20, false);
         run.assertSettled();
         return run;
+    }
+
+    @Test
+    void aPodThatCrashesDuringAStuckRolloutDoesNotGetTheBadImage() {
+        ModelRun run = serving(3);
+        run.world.revision = "bad";
+        run.calmSteps(10, false);
+        run.world.enter("b-0", Pod.Phase.STOPPED);
+        run.step(false);
+        run.calmSteps(10, false);
+
+        assertThat(run.world.pods.values()).extracting(Pod::revision).containsExactly("bad", "first", "first");
+        run.healAndCheck();
     }
 
     @Test

@@ -112,7 +112,7 @@ public final class ScalingDecision {
 
     /** The nodes that were enough throughout that time. */
     int enough() {
-        return bounded(needs.forLoad(ScalingDecision::peak));
+        return bounded(needs.total(part -> Math.max(1, part.nodesForLoad(ScalingDecision::peak))));
     }
 
     int reserved() {
