@@ -125,7 +125,7 @@ class Chart(Installation):
             "slots": 64,
             "autoscaling.joinAfter": "10s",
             "autoscaling.leaveAfter": "20s",
-            "controller.options": ["--interval=2s", "--timeout=10s"],
+            "controller.options": ["--interval=3s", "--timeout=10s"],
         }
 
     def helm(self, verb: str, changes: Json | None = None) -> str:

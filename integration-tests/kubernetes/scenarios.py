@@ -68,7 +68,7 @@ def autoscale(site: Installation) -> str:
     """The cluster grows with the traffic, survives an apply and a new token, shrinks, and grows again."""
     site.serve()
     began = time.time()
-    site.autoscale(3, 4, capacity=30)
+    site.autoscale(3, 4, capacity=15)
     site.await_members(4)
     site.apply_again()
     expect(sum(site.replicas()) == 4, "an apply changed the number of pods")
@@ -82,6 +82,19 @@ def autoscale(site: Installation) -> str:
     site.await_members(4)
     site.expect_no_loss()
     return site.application.expect_unnoticed(began)
+
+
+def expect_guards(site: Chart) -> None:
+    """Only the controller may take the second pod of the first zone away, and nobody may erase the CA."""
+    space = site.space
+    scale = f"kubectl patch statefulset {site.name}-a --dry-run=server --subresource scale --type merge -p"
+    space.expect_refusal(f"{scale} 'spec: {{replicas: 1}}'", "nodes.min")
+    space.shell(f"{scale} 'spec: {{replicas: 1}}' --as system:serviceaccount:{space.name}:{site.name}-controller")
+    space.shell(f"{scale} 'spec: {{replicas: 0}}'")
+    patch = "kubectl patch --dry-run=server --type merge"
+    space.expect_refusal(f"{patch} statefulset {site.name}-a -p 'spec: {{replicas: null}}'", "nodes.min")
+    space.expect_refusal(f"{patch} statefulset {site.name}-a -p 'spec: {{updateStrategy: {{type: RollingUpdate}}}}'", "OnDelete")
+    space.expect_refusal(f"{patch} secret {site.name}-ca -p 'data: null'", "erase credentials")
 
 
 def install(site: Chart) -> str:
@@ -114,6 +127,8 @@ def install(site: Chart) -> str:
     rendered = Chart(space, "all").helm("template", switches | {"snapshots.claim": "backups", "snapshots.schedule": "@daily"})
     validate = "kubectl create --dry-run=server --warnings-as-errors"
     space.shell(f"{rendered} | {validate} -f -; {validate} -k deploy/kubernetes; {validate} -k deploy/kubernetes/redis")
+    space.shell(f"kubectl scale statefulset {site.name}-a --replicas 2")
+    expect_guards(site)
     return ""
 
 
@@ -159,6 +174,8 @@ def dead_machine(site: Chart) -> str:
     expect(renewed == [f"data-{dead.name}"], f"these claims are new: {renewed}")
     expect("has no machine: 0/" in site.controller().log.read_text(), "the log lacks the scheduler's reason")
     site.expect_no_loss()
+    # On a busy machine, a restart must not count as another death.
+    site.upgrade({"nodes.replaceAfter": "2h"})
     site.space.drain(site.nodes()[2].machine)
     site.machines.reset()
     site.await_members(3)
@@ -166,13 +183,11 @@ def dead_machine(site: Chart) -> str:
 
 
 def scale_down(site: Chart) -> str:
-    """Neither kubectl scale nor a replace takes pods away. A lower value does, and their claims go too."""
+    """A lower replicas is refused. A lower value takes pods away, and their claims go too."""
     site.autoscale(5, 5)
     site.serve()
     began, claims = time.time(), site.claims()
-    site.space.expect_refusal(f"kubectl scale statefulset {site.name}-a --replicas 1", "nodes.min")
-    for template, words in ("nodes", "nodes.min"), ("secrets", "erase credentials"):
-        site.space.expect_refusal(f"{site.helm('template')} -s templates/{template}.yaml | kubectl replace --dry-run=server -f -", words)
+    expect_guards(site)
     site.autoscale(3, 3)
     site.await_members(3)
     site.space.until(

@@ -1,6 +1,5 @@
 package dev.quorate.cli;
 
-import dev.quorate.cli.kubernetes.InstallationCaretaker;
 import dev.quorate.cli.autoscale.AutoscaleGroup;
 import dev.quorate.cli.autoscale.AutoscaleRunCommand;
 import dev.quorate.cli.backup.BackupGroup;
@@ -27,6 +26,7 @@ import dev.quorate.cli.key.QueryCommand;
 import dev.quorate.cli.key.ScanCommand;
 import dev.quorate.cli.key.SetGroup;
 import dev.quorate.cli.key.WatchCommand;
+import dev.quorate.cli.kubernetes.InstallationCaretaker;
 import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.node.NodeGroup;
 import dev.quorate.cli.redis.RedisCommand;

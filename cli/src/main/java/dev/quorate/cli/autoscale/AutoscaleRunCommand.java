@@ -95,8 +95,9 @@ public final class AutoscaleRunCommand extends KvctlCommand {
     @Option(
             names = "--installation",
             paramLabel = "FILE",
-            description = "kubernetes: in place of --statefulset, the Helm chart's description of an installation. Also bootstraps"
-                    + " its cluster, restarts its pods in turn, and looks after its claims.")
+            description =
+                    "kubernetes: in place of --statefulset, the Helm chart's description of an installation. Also bootstraps"
+                            + " its cluster, restarts its pods in turn, and looks after its claims.")
     private @Nullable Path installation;
 
     @Option(
@@ -153,7 +154,8 @@ public final class AutoscaleRunCommand extends KvctlCommand {
             return control(machines, machines::endpoints, machines::exists, null);
         }
         if (installation != null) {
-            CommandFailure.require(statefulSets.isEmpty(), "--installation names the StatefulSets: leave out --statefulset");
+            CommandFailure.require(
+                    statefulSets.isEmpty(), "--installation names the StatefulSets: leave out --statefulset");
             Path file = terminal().workingDirectory().resolve(installation);
             try (Caretaker caretaker = caretakers.open(file, api(), options(), act)) {
                 return control(caretaker.machines(), caretaker::seeds, () -> true, caretaker);
@@ -183,7 +185,8 @@ public final class AutoscaleRunCommand extends KvctlCommand {
     }
 
     /** @param exists false once the cluster is deleted */
-    private ExitCode control(Machines machines, Supplier<List<Endpoint>> seeds, BooleanSupplier exists, @Nullable Caretaker caretaker)
+    private ExitCode control(
+            Machines machines, Supplier<List<Endpoint>> seeds, BooleanSupplier exists, @Nullable Caretaker caretaker)
             throws InterruptedException {
         Controller.Settings settings = new Controller.Settings(timing.timing(), datacenter, act);
         boolean json = options().json();

@@ -1,13 +1,14 @@
 package dev.quorate.cli.autoscale;
 
-import java.io.Closeable;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.terminal.GlobalOptions;
-import java.io.IOException;
 import dev.quorate.cli.machines.KubernetesApi;
-import java.util.List;
 import dev.quorate.cli.machines.Machines;
+import dev.quorate.cli.terminal.GlobalOptions;
+import java.io.Closeable;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+
 /** Brings a cluster into being and keeps its machines in order, between the steps of the {@link Controller}. */
 public interface Caretaker extends Closeable {
     interface Opener {

@@ -1,16 +1,13 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.certificates.PemException;
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
-import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.StagedChange;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -152,7 +149,8 @@ public final class Controller {
         }
         cluster.commit(plan.getPlanId(), commit.changes());
         failed(commit.failures());
-        journal.report(Event.Kind.DOES, commit.words() + ": " + commit.because() + "; " + plan.getMovesCount() + " moves");
+        journal.report(
+                Event.Kind.DOES, commit.words() + ": " + commit.because() + "; " + plan.getMovesCount() + " moves");
         return true;
     }
 

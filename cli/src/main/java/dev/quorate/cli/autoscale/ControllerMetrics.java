@@ -1,6 +1,5 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.function.BooleanSupplier;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,6 +9,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** The numbers of one controller, for Prometheus. The controller writes them, and the threads of the HTTP server read them. */
 final class ControllerMetrics {

@@ -1,13 +1,13 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.cli.terminal.CommandFailure;
-import java.util.function.Consumer;
-import java.util.HashSet;
-import java.io.IOException;
-import dev.quorate.cli.machines.Machines;
 import dev.quorate.certificates.PemException;
-import java.util.Set;
 import dev.quorate.cli.autoscale.Controller.Event;
+import dev.quorate.cli.machines.Machines;
+import dev.quorate.cli.terminal.CommandFailure;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** The log of a loop that polls. It leaves out what the step before has said too. */
 public final class Journal {

@@ -1,14 +1,15 @@
 package dev.quorate.cli.kubernetes;
 
-import java.util.ArrayList;
 import dev.quorate.cli.kubernetes.Answers.Catalog;
+import dev.quorate.cli.kubernetes.Resources.Secret;
+import dev.quorate.proto.admin.v1.Member;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import dev.quorate.proto.admin.v1.Member;
-import dev.quorate.cli.kubernetes.Resources.Secret;
-import java.util.stream.Stream;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+
 /**
  * What the controller does after one look: a pure function. No task relies on the success of another one of the same look, so the controller may end, or fail,
  * between any two.
@@ -17,7 +18,9 @@ record Agenda(Installation installation, Resources resources, Answers answers, R
     List<Task> tasks() {
         List<String> clusters = clusters();
         if (clusters.size() > 1) {
-            return List.of(new Task.Exit("the cluster has been replaced by another: the nodes, the claims and this process know the ids " + String.join(" and ", clusters)));
+            return List.of(new Task.Exit(
+                    "the cluster has been replaced by another: the nodes, the claims and this process know the ids "
+                            + String.join(" and ", clusters)));
         }
         Bootstrap bootstrap = new Bootstrap(installation, resources, answers);
         if (resources.authority().file(Secret.KEY).isEmpty()) {
@@ -34,7 +37,9 @@ record Agenda(Installation installation, Resources resources, Answers answers, R
             tasks.addAll(new ClaimRemoval(resources, answers, memory, now).tasks());
         }
         tasks.addAll(claims.podsWithoutOne());
-        resources.wantedPods().forEach(pod -> resources.whyUnready(pod).ifPresent(why -> tasks.add(new Task.Wait(why))));
+        resources
+                .wantedPods()
+                .forEach(pod -> resources.whyUnready(pod).ifPresent(why -> tasks.add(new Task.Wait(why))));
         if (!resources.areOf(installation)) {
             tasks.add(new Task.Wait("the StatefulSets are being changed, or have other values than this controller"));
             return tasks;
@@ -54,7 +59,11 @@ record Agenda(Installation installation, Resources resources, Answers answers, R
         Stream<String> seen = Stream.concat(
                 resources.claims().stream().map(claim -> claim.marks().cluster()),
                 answers.byPod().values().stream().map(answer -> answer.view().getClusterId()));
-        return Stream.concat(Stream.of(memory.cluster()), seen).filter(id -> !id.isEmpty()).distinct().sorted().toList();
+        return Stream.concat(Stream.of(memory.cluster()), seen)
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** By rack, the pod that is about to return with a new volume. The cluster would ask for an additional one, since it knows nothing of that. */
@@ -66,7 +75,11 @@ record Agenda(Installation installation, Resources resources, Answers answers, R
         }
         for (Member owner : answers.owners()) {
             String pod = Answers.podOf(owner);
-            boolean lost = resources.claimOf(pod).filter(claim -> !claim.lostMachine().isEmpty() && !claim.marks().rescued()).isPresent();
+            boolean lost = resources
+                    .claimOf(pod)
+                    .filter(claim ->
+                            !claim.lostMachine().isEmpty() && !claim.marks().rescued())
+                    .isPresent();
             if (lost || !resources.hasData(pod)) {
                 resources.setOf(pod).ifPresent(set -> returning.put(set.rack().name(), pod));
             }

@@ -1,17 +1,18 @@
 package dev.quorate.cli.kubernetes;
 
 import dev.quorate.cli.connect.ClusterChanges;
-import java.util.Comparator;
-import java.time.Duration;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
-import java.util.List;
-import java.util.Map;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
-import org.jspecify.annotations.Nullable;
+import dev.quorate.proto.admin.v1.User;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import dev.quorate.proto.admin.v1.User;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What the nodes say. Each pod is asked itself, since the others learn late that a node has stopped.
  *
@@ -19,7 +20,10 @@ import dev.quorate.proto.admin.v1.User;
  * @param silences by pod, why another one that runs has not
  * @param catalog from the node with the newest ring; null without such an answer
  */
-record Answers(SortedMap<String, Answer> byPod, Map<String, String> silences, @Nullable Catalog catalog) {
+record Answers(
+        SortedMap<String, Answer> byPod,
+        Map<String, String> silences,
+        @Nullable Catalog catalog) {
     /**
      * @param ready whether the node has all its data and votes
      * @param hintsFor the members for which it stores hints
@@ -30,14 +34,16 @@ record Answers(SortedMap<String, Answer> byPod, Map<String, String> silences, @N
      * @param writeQuorums by the name of each bucket
      * @param rows the sets of members that own a slot together; read only while a claim has lost its machine
      */
-    record Catalog(Map<String, Integer> writeQuorums, List<User> users, Duration replaceAfter, List<List<String>> rows) {}
+    record Catalog(
+            Map<String, Integer> writeQuorums, List<User> users, Duration replaceAfter, List<List<String>> rows) {}
 
     boolean isEmpty() {
         return byPod.isEmpty();
     }
 
     Optional<Map.Entry<String, Answer>> newest() {
-        return byPod.entrySet().stream().max(Comparator.comparingLong(each -> each.getValue().view().getRingVersion()));
+        return byPod.entrySet().stream()
+                .max(Comparator.comparingLong(each -> each.getValue().view().getRingVersion()));
     }
 
     /** The newest one; without members if no node has answered. */
@@ -52,21 +58,29 @@ record Answers(SortedMap<String, Answer> byPod, Map<String, String> silences, @N
     }
 
     Optional<Answer> of(String member) {
-        return byPod.values().stream().filter(answer -> answer.view().getNode().equals(member)).findFirst();
+        return byPod.values().stream()
+                .filter(answer -> answer.view().getNode().equals(member))
+                .findFirst();
     }
 
     List<Member> active() {
-        return view().getMembersList().stream().filter(ClusterChanges::takesPart).toList();
+        return view().getMembersList().stream()
+                .filter(ClusterChanges::takesPart)
+                .toList();
     }
 
     /** The members that may own slots. */
     List<Member> owners() {
-        return active().stream().filter(member -> member.getStatus() != MemberStatus.MEMBER_STATUS_JOINING).toList();
+        return active().stream()
+                .filter(member -> member.getStatus() != MemberStatus.MEMBER_STATUS_JOINING)
+                .toList();
     }
 
     /** The members that are or were on that pod, the latest last. */
     List<Member> on(String pod) {
-        return view().getMembersList().stream().filter(member -> podOf(member).equals(pod)).toList();
+        return view().getMembersList().stream()
+                .filter(member -> podOf(member).equals(pod))
+                .toList();
     }
 
     /** By the address, since an operator can change the host label. */

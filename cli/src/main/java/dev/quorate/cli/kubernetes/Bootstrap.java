@@ -1,20 +1,22 @@
 package dev.quorate.cli.kubernetes;
 
-import java.util.ArrayList;
 import dev.quorate.cli.kubernetes.Resources.Claim;
-import java.util.List;
 import dev.quorate.cli.kubernetes.Resources.Marks;
 import dev.quorate.cli.kubernetes.Resources.Ref;
 import dev.quorate.cli.kubernetes.Resources.StatefulSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
+
 /** Decides on the CA, the first pods and the cluster. Beside a claim with data it only starts pods. Pure. */
 record Bootstrap(Installation installation, Resources resources, Answers answers) {
     /** For a Secret without a CA. */
     Task authority() {
         Ref secret = resources.authority().ref();
         if (withData().findAny().isPresent()) {
-            return new Task.Wait("the claims hold a cluster, but the Secret " + secret.name()
-                    + " has no ca.pem. Put the former one there, or a new one from 'kvctl cert ca', which all clients must then get");
+            return new Task.Wait(
+                    "the claims hold a cluster, but the Secret " + secret.name()
+                            + " has no ca.pem. Put the former one there, or a new one from 'kvctl cert ca', which all clients must then get");
         }
         return new Task.CreateAuthority(secret, "create a CA in the Secret " + secret.name());
     }
@@ -28,18 +30,27 @@ record Bootstrap(Installation installation, Resources resources, Answers answers
         boolean isNew = answers.isEmpty() && withData().findAny().isEmpty();
         List<String> needed = answers.isConfirmed()
                 ? answers.owners().stream().map(Answers::podOf).toList()
-                : withData().filter(claim -> !claim.marks().former()).map(Claim::pod).toList();
+                : withData()
+                        .filter(claim -> !claim.marks().former())
+                        .map(Claim::pod)
+                        .toList();
         List<Task> tasks = new ArrayList<>();
         for (StatefulSet set : resources.sets()) {
-            int replicas = isNew ? set.rack().founders() : needed.stream().mapToInt(set.rack()::replicasWith).max().orElse(0);
+            int replicas = isNew
+                    ? set.rack().founders()
+                    : needed.stream().mapToInt(set.rack()::replicasWith).max().orElse(0);
             if (replicas > set.replicas()) {
-                tasks.add(new Task.AddPods(set.ref(), replicas,
-                        "scale " + set.ref().name() + " to " + replicas + (isNew ? " for a new cluster" : ", since those pods hold data")));
+                tasks.add(new Task.AddPods(
+                        set.ref(),
+                        replicas,
+                        "scale " + set.ref().name() + " to " + replicas
+                                + (isNew ? " for a new cluster" : ", since those pods hold data")));
             }
         }
         needed.stream()
                 .filter(pod -> resources.hasData(pod) && resources.setOf(pod).isEmpty())
-                .forEach(pod -> tasks.add(new Task.Wait("the claim of " + pod + " holds data, but its zone is not in the value 'zones'. Install with the former zones")));
+                .forEach(pod -> tasks.add(new Task.Wait("the claim of " + pod
+                        + " holds data, but its zone is not in the value 'zones'. Install with the former zones")));
         return tasks;
     }
 
@@ -48,17 +59,25 @@ record Bootstrap(Installation installation, Resources resources, Answers answers
         Claim used = withData().findFirst().orElse(null);
         if (used != null) {
             String cause = answers.silences().values().stream().findFirst().orElse("no pod runs");
-            return List.of(new Task.Wait("the claims hold the cluster " + used.marks().cluster() + ", of which no node answers: " + cause));
+            return List.of(new Task.Wait(
+                    "the claims hold the cluster " + used.marks().cluster() + ", of which no node answers: " + cause));
         }
         String snapshot = installation.snapshot();
-        Claim begun = resources.claims().stream().filter(claim -> !claim.marks().snapshot().isEmpty()).findFirst().orElse(null);
+        Claim begun = resources.claims().stream()
+                .filter(claim -> !claim.marks().snapshot().isEmpty())
+                .findFirst()
+                .orElse(null);
         if (snapshot.isEmpty() && begun != null) {
-            return List.of(new Task.Wait("the restore of " + begun.marks().snapshot()
-                    + " has not succeeded. Set restore.snapshot again; for an empty cluster, uninstall and delete the claims"));
+            return List.of(
+                    new Task.Wait(
+                            "the restore of " + begun.marks().snapshot()
+                                    + " has not succeeded. Set restore.snapshot again; for an empty cluster, uninstall and delete the claims"));
         }
         List<Task> marks = resources.claims().stream()
                 .filter(claim -> !claim.marks().snapshot().equals(snapshot))
-                .<Task>map(claim -> new Task.MarkClaim(claim.ref(), new Marks("", "", false, false, snapshot),
+                .<Task>map(claim -> new Task.MarkClaim(
+                        claim.ref(),
+                        new Marks("", "", false, false, snapshot),
                         "reserve " + claim.ref().name() + " for the snapshot " + snapshot))
                 .toList();
         if (!marks.isEmpty()) {
@@ -74,6 +93,9 @@ record Bootstrap(Installation installation, Resources resources, Answers answers
 
     private boolean runsAsWanted(String name) {
         return resources.claimOf(name).isPresent()
-                && resources.pod(name).filter(pod -> pod.runs() && !resources.isOutdated(pod)).isPresent();
+                && resources
+                        .pod(name)
+                        .filter(pod -> pod.runs() && !resources.isOutdated(pod))
+                        .isPresent();
     }
 }

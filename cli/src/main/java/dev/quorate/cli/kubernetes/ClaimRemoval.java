@@ -1,21 +1,24 @@
 package dev.quorate.cli.kubernetes;
 
-import java.util.ArrayList;
-import dev.quorate.cli.kubernetes.Answers.Catalog;
-import java.time.temporal.ChronoUnit;
-import dev.quorate.cli.kubernetes.Resources.Claim;
 import dev.quorate.cli.connect.ClusterChanges;
-import java.time.Instant;
-import java.util.List;
+import dev.quorate.cli.kubernetes.Answers.Catalog;
+import dev.quorate.cli.kubernetes.Resources.Claim;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+
 /** The only two cases in which a claim is deleted: its node has left in good order, or its volume has gone with its machine. In doubt it stays. Pure. */
 record ClaimRemoval(Resources resources, Answers answers, Recollection memory, Instant now) {
     List<Task> tasks() {
         List<Task> tasks = new ArrayList<>();
         for (Claim claim : resources.claims()) {
-            if (!claim.bound() || claim.mounted() || resources.setOf(claim.pod()).isEmpty()) {
+            if (!claim.bound()
+                    || claim.mounted()
+                    || resources.setOf(claim.pod()).isEmpty()) {
                 continue;
             }
             boolean wanted = resources.wantedPods().contains(claim.pod());
@@ -24,24 +27,31 @@ record ClaimRemoval(Resources resources, Answers answers, Recollection memory, I
             } else if (!claim.lostMachine().isEmpty()) {
                 String gone = "its machine " + claim.lostMachine() + " is gone";
                 tasks.add(objectionToLoss(claim)
-                        .<Task>map(why -> new Task.Wait(claim.ref().name() + " stays, although " + gone + ": " + why, wanted))
+                        .<Task>map(why ->
+                                new Task.Wait(claim.ref().name() + " stays, although " + gone + ": " + why, wanted))
                         .orElse(deletion(claim, gone)));
             } else if (!wanted && claim.marks().former()) {
-                tasks.add(new Task.Wait(claim.ref().name()
-                        + " is unused, but may hold writes that no member has. Delete it yourself if you do not need them", false));
+                tasks.add(new Task.Wait(
+                        claim.ref().name()
+                                + " is unused, but may hold writes that no member has. Delete it yourself if you do not need them",
+                        false));
             }
         }
         return tasks;
     }
 
     private static Task deletion(Claim claim, String because) {
-        return new Task.DeleteClaim(claim.ref(), "delete the claim " + claim.ref().name() + " (" + claim.ref().uid() + "), because " + because);
+        return new Task.DeleteClaim(
+                claim.ref(),
+                "delete the claim " + claim.ref().name() + " (" + claim.ref().uid() + "), because " + because);
     }
 
     /** The marks must be those of the pod's latest member, since a later one may have rescued writes that were never seen. */
     private boolean hasLeft(Claim claim) {
         List<Member> members = answers.on(claim.pod());
-        if (!answers.isConfirmed() || members.isEmpty() || resources.pod(claim.pod()).isPresent()) {
+        if (!answers.isConfirmed()
+                || members.isEmpty()
+                || resources.pod(claim.pod()).isPresent()) {
             return false;
         }
         Member latest = members.get(members.size() - 1);
@@ -74,14 +84,19 @@ record ClaimRemoval(Resources resources, Answers answers, Recollection memory, I
 
     /** What the cluster asks before it admits an empty disk in a member's place (rules.md Y9). Its own refusal would come too late for the volume. */
     private Optional<String> objectionOfOwners(String pod, Catalog catalog) {
-        Member member = answers.owners().stream().filter(owner -> Answers.podOf(owner).equals(pod)).findFirst().orElse(null);
+        Member member = answers.owners().stream()
+                .filter(owner -> Answers.podOf(owner).equals(pod))
+                .findFirst()
+                .orElse(null);
         if (member != null && isReached(member)) {
             return Optional.of(member.getId() + " still runs");
         }
         if (member != null && !member.getVacant() && catalog.writeQuorums().containsValue(1)) {
-            return Optional.of("a bucket has W=1. To accept the loss of its writes, run 'kvctl cluster vacate " + member.getId() + " --unsafe'");
+            return Optional.of("a bucket has W=1. To accept the loss of its writes, run 'kvctl cluster vacate "
+                    + member.getId() + " --unsafe'");
         }
-        // The ring no longer says who has got the slots of a replaced member, so all count then. So they do while slots move.
+        // The ring no longer says who has got the slots of a replaced member, so all count then. So they do while slots
+        // move.
         boolean allCount = answers.view().getMoves() > 0;
         return answers.owners().stream()
                 .filter(other -> !other.equals(member))

@@ -1,13 +1,13 @@
 package dev.quorate.cli.kubernetes;
 
 import dev.quorate.cli.kubernetes.Answers.Answer;
-import java.util.ArrayList;
 import dev.quorate.cli.kubernetes.Resources.Claim;
-import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.proto.admin.v1.GetClusterResponse;
-import java.util.List;
 import dev.quorate.cli.kubernetes.Resources.Marks;
 import dev.quorate.cli.kubernetes.Resources.Pod;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import java.util.ArrayList;
+import java.util.List;
+
 /** Decides on the marks and sizes of the claims. Pure. */
 record Claims(Resources resources, Answers answers) {
     List<Task> marks() {
@@ -15,11 +15,15 @@ record Claims(Resources resources, Answers answers) {
         boolean confirmed = answers.isConfirmed();
         List<String> inUse = answers.active().stream().map(Answers::podOf).toList();
         for (Claim claim : resources.claims()) {
-            Marks due = dueMarks(claim, confirmed ? !inUse.contains(claim.pod()) : claim.marks().former());
+            Marks due = dueMarks(
+                    claim,
+                    confirmed ? !inUse.contains(claim.pod()) : claim.marks().former());
             if (!due.equals(claim.marks())) {
-                tasks.add(new Task.MarkClaim(claim.ref(), due,
-                        "mark " + claim.ref().name() + " as the disk of " + (due.former() ? "the former member " : "") + due.node()
-                                + (due.rescued() ? ", with rescued writes" : "")));
+                tasks.add(new Task.MarkClaim(
+                        claim.ref(),
+                        due,
+                        "mark " + claim.ref().name() + " as the disk of " + (due.former() ? "the former member " : "")
+                                + due.node() + (due.rescued() ? ", with rescued writes" : "")));
             }
         }
         return tasks;
@@ -41,16 +45,22 @@ record Claims(Resources resources, Answers answers) {
     List<Task> enlargements(long leastBytes) {
         List<String> wanted = resources.wantedPods();
         return resources.claims().stream()
-                .filter(claim -> claim.bound() && claim.bytes() < leastBytes && claim.lostMachine().isEmpty() && wanted.contains(claim.pod()))
-                .<Task>map(claim -> new Task.EnlargeClaim(claim.ref(), leastBytes, "enlarge " + claim.ref().name() + " to " + leastBytes + " bytes"))
+                .filter(claim -> claim.bound()
+                        && claim.bytes() < leastBytes
+                        && claim.lostMachine().isEmpty()
+                        && wanted.contains(claim.pod()))
+                .<Task>map(claim -> new Task.EnlargeClaim(
+                        claim.ref(), leastBytes, "enlarge " + claim.ref().name() + " to " + leastBytes + " bytes"))
                 .toList();
     }
 
     /** A StatefulSet does not watch its claims, but makes a missing one together with a pod. */
     List<Task> podsWithoutOne() {
         return resources.pods().stream()
-                .filter(pod -> pod.phase() == Pod.Phase.UNSCHEDULED && resources.claimOf(pod.name()).isEmpty())
-                .<Task>map(pod -> new Task.DeletePod(pod.ref(), "delete the pod " + pod.name() + ", so that it gets a new claim"))
+                .filter(pod -> pod.phase() == Pod.Phase.UNSCHEDULED
+                        && resources.claimOf(pod.name()).isEmpty())
+                .<Task>map(pod ->
+                        new Task.DeletePod(pod.ref(), "delete the pod " + pod.name() + ", so that it gets a new claim"))
                 .toList();
     }
 }

@@ -1,15 +1,16 @@
 package dev.quorate.cli.kubernetes;
 
-import dev.quorate.cli.kubernetes.Installation.Account;
-import java.util.ArrayList;
 import dev.quorate.cli.kubernetes.Answers.Catalog;
-import java.util.List;
-import java.util.Optional;
-import dev.quorate.proto.admin.v1.Right;
+import dev.quorate.cli.kubernetes.Installation.Account;
 import dev.quorate.cli.kubernetes.Resources.Secret;
-import java.util.stream.Stream;
+import dev.quorate.proto.admin.v1.Right;
 import dev.quorate.proto.admin.v1.UpdateUserRequest;
 import dev.quorate.proto.admin.v1.User;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Decides what a running cluster lacks of the settings, buckets and users in the values. Nothing is ever dropped. Pure. */
 record Declarations(Installation installation, Resources resources, Answers answers) {
     List<Task> tasks(boolean configured) {
@@ -27,7 +28,8 @@ record Declarations(Installation installation, Resources resources, Answers answ
         installation.accounts().forEach(account -> nextFor(account, catalog).ifPresent(tasks::add));
         answers.owners().forEach(owner -> answers.whyUnready(owner).ifPresent(why -> tasks.add(new Task.Wait(why))));
         if (answers.owners().size() < installation.leastNodes()) {
-            tasks.add(new Task.Wait("the cluster has " + answers.owners().size() + " of at least " + installation.leastNodes() + " nodes"));
+            tasks.add(new Task.Wait("the cluster has " + answers.owners().size() + " of at least "
+                    + installation.leastNodes() + " nodes"));
         }
         return tasks;
     }
@@ -36,17 +38,24 @@ record Declarations(Installation installation, Resources resources, Answers answ
     private Optional<Task> nextFor(Account account, Catalog catalog) {
         Secret secret = resources.secrets().get(account.secret());
         if (secret == null) {
-            return Optional.of(new Task.Wait("the Secret " + account.secret() + " does not exist. Apply the chart again"));
+            return Optional.of(
+                    new Task.Wait("the Secret " + account.secret() + " does not exist. Apply the chart again"));
         }
         String certificate = resources.authority().file(Secret.CERTIFICATE);
-        List<String> missing = (account.hasPassword() ? Stream.of(Secret.TOKEN, Secret.PASSWORDS) : Stream.of(Secret.TOKEN))
+        List<String> missing = (account.hasPassword()
+                        ? Stream.of(Secret.TOKEN, Secret.PASSWORDS)
+                        : Stream.of(Secret.TOKEN))
                 .filter(file -> secret.file(file).isBlank())
                 .toList();
         if (!missing.isEmpty() || !secret.file(Secret.CERTIFICATE).equals(certificate)) {
-            return Optional.of(new Task.FillSecret(secret.ref(), certificate, missing, "fill the Secret " + account.secret()));
+            return Optional.of(
+                    new Task.FillSecret(secret.ref(), certificate, missing, "fill the Secret " + account.secret()));
         }
         User wanted = account.user();
-        User present = catalog.users().stream().filter(user -> user.getName().equals(wanted.getName())).findFirst().orElse(null);
+        User present = catalog.users().stream()
+                .filter(user -> user.getName().equals(wanted.getName()))
+                .findFirst()
+                .orElse(null);
         if (present == null) {
             User.Builder user = wanted.toBuilder();
             if (!wasGiven(secret)) {
@@ -61,13 +70,15 @@ record Declarations(Installation installation, Resources resources, Answers answ
         UpdateUserRequest.Builder request = UpdateUserRequest.newBuilder().setName(wanted.getName());
         List<Right> held = present.getRightsList();
         wanted.getRightsList().stream()
-                .filter(right -> !held.contains(right) && !held.contains(right.toBuilder().setWrite(true).build()))
+                .filter(right -> !held.contains(right)
+                        && !held.contains(right.toBuilder().setWrite(true).build()))
                 .forEach(request::addGrantedRights);
         if (wanted.getAdmin()) {
             request.setAdmin(true);
         }
         return !present.getAdmin() && (request.hasAdmin() || request.getGrantedRightsCount() > 0)
-                ? Optional.of(new Task.Grant(request.build(), "give the user " + wanted.getName() + " its missing rights"))
+                ? Optional.of(
+                        new Task.Grant(request.build(), "give the user " + wanted.getName() + " its missing rights"))
                 : Optional.empty();
     }
 
@@ -77,11 +88,15 @@ record Declarations(Installation installation, Resources resources, Answers answ
         if (user.getTokensList().stream().anyMatch(known -> known.getSha256().equals(secret.tokenHash()))) {
             return wasGiven(secret)
                     ? Optional.empty()
-                    : Optional.of(new Task.MarkSecret(secret.ref(), answers.view().getClusterId(), "note that the cluster has " + token));
+                    : Optional.of(new Task.MarkSecret(
+                            secret.ref(), answers.view().getClusterId(), "note that the cluster has " + token));
         }
-        return Optional.of(wasGiven(secret)
-                ? new Task.Wait(token + " is no longer valid. Remove it from that Secret to get a new one", false)
-                : new Task.AddToken(user.getName(), secret.tokenHash(), "give the user " + user.getName() + " " + token));
+        return Optional.of(
+                wasGiven(secret)
+                        ? new Task.Wait(
+                                token + " is no longer valid. Remove it from that Secret to get a new one", false)
+                        : new Task.AddToken(
+                                user.getName(), secret.tokenHash(), "give the user " + user.getName() + " " + token));
     }
 
     private boolean wasGiven(Secret secret) {

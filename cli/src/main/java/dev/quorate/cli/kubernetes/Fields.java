@@ -1,14 +1,15 @@
 package dev.quorate.cli.kubernetes;
 
-import java.math.BigDecimal;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
 /** A part of a JSON document. Kubernetes leaves out what is empty or zero, so a missing part reads as that. */
 record Fields(JsonElement json) {
     Fields at(String... path) {

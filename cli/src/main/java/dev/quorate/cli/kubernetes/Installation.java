@@ -1,15 +1,16 @@
 package dev.quorate.cli.kubernetes;
 
+import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import com.google.gson.JsonParser;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 import dev.quorate.cli.user.RightOptions;
 import dev.quorate.proto.admin.v1.User;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
 /**
  * What the values of one release ask for, as the chart's {@code _installation.tpl} writes it.
  *
@@ -44,7 +45,9 @@ record Installation(
         int replicasWith(String pod) {
             int dash = pod.lastIndexOf('-');
             String ordinal = pod.substring(dash + 1);
-            boolean isOurs = dash == statefulSet.length() && pod.startsWith(statefulSet) && ORDINAL.matcher(ordinal).matches();
+            boolean isOurs = dash == statefulSet.length()
+                    && pod.startsWith(statefulSet)
+                    && ORDINAL.matcher(ordinal).matches();
             return isOurs ? Integer.parseInt(ordinal) + 1 : 0;
         }
     }
@@ -75,7 +78,11 @@ record Installation(
         try {
             read = of(new Fields(JsonParser.parseString(Files.readString(file))));
         } catch (IOException | RuntimeException e) {
-            throw new CommandFailure(ExitCode.USAGE, "cannot read the installation in " + file + ": " + e, "use the file that the Helm chart writes", e);
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "cannot read the installation in " + file + ": " + e,
+                    "use the file that the Helm chart writes",
+                    e);
         }
         // An empty selector would take all pods and claims of the namespace.
         CommandFailure.require(
@@ -89,11 +96,15 @@ record Installation(
                 file.text("name"),
                 file.text("selector"),
                 file.text("values"),
-                file.each("racks").map(rack -> new Rack(rack.text("name"), rack.text("statefulSet"), rack.number("founders"))).toList(),
+                file.each("racks")
+                        .map(rack -> new Rack(rack.text("name"), rack.text("statefulSet"), rack.number("founders")))
+                        .toList(),
                 file.text("snapshot"),
                 file.texts("initOptions"),
                 file.texts("settings"),
-                file.each("buckets").map(bucket -> new NewBucket(bucket.text("name"), bucket.texts("options"))).toList(),
+                file.each("buckets")
+                        .map(bucket -> new NewBucket(bucket.text("name"), bucket.texts("options")))
+                        .toList(),
                 file.each("users").map(Installation::account).toList(),
                 new Volumes(file.bytes("claimSize"), file.isTrue("readsNodes"), file.texts("localDrivers")));
     }

@@ -1,23 +1,23 @@
 package dev.quorate.cli.kubernetes;
 
 import dev.quorate.cli.autoscale.Caretaker;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.terminal.ExitCode;
-import java.io.IOException;
-import java.io.InputStream;
-import java.time.Instant;
-import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.autoscale.Journal;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.KubernetesApi;
 import dev.quorate.cli.machines.KubernetesMachines;
-import java.util.List;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
-import java.util.Optional;
-import java.security.Security;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.Security;
+import java.time.Instant;
+import java.util.List;
 import java.util.function.ToIntBiFunction;
+
 /** Connects {@link Upkeep} with the API server, the nodes and the autoscaler. */
 public final class InstallationCaretaker implements Caretaker {
     /** Runs a command of kvctl in this process, and throws {@link CommandFailure} unless it succeeds. */
@@ -31,8 +31,11 @@ public final class InstallationCaretaker implements Caretaker {
 
     private InstallationCaretaker(Installation installation, KubernetesApi api, NodeCalls nodes, boolean acts) {
         ApiPaths paths = new ApiPaths(api.namespace());
-        Site site = new RealSite(new ResourceReader(api::get, paths, installation), new ResourceWriter(api, paths), nodes);
-        List<String> sets = installation.racks().stream().map(rack -> rack.name() + "=" + rack.statefulSet()).toList();
+        Site site =
+                new RealSite(new ResourceReader(api::get, paths, installation), new ResourceWriter(api, paths), nodes);
+        List<String> sets = installation.racks().stream()
+                .map(rack -> rack.name() + "=" + rack.statefulSet())
+                .toList();
         this.nodes = nodes;
         this.upkeep = new Upkeep(installation, site, Instant::now, acts);
         this.machines = new PatientMachines(new KubernetesMachines(api, sets), upkeep);
@@ -46,16 +49,21 @@ public final class InstallationCaretaker implements Caretaker {
             Security.setProperty("networkaddress.cache.negative.ttl", "1");
             Installation installation = Installation.read(file);
             Commands commands = arguments -> run(kvctl, options.terminal(), arguments);
-            return new InstallationCaretaker(installation, api, new NodeCalls(installation, api.namespace(), options.timeout(), commands), acts);
+            return new InstallationCaretaker(
+                    installation, api, new NodeCalls(installation, api.namespace(), options.timeout(), commands), acts);
         };
     }
 
     /** All that the command says goes to standard error at once, such as the progress and the warnings of a restore. */
     private static void run(ToIntBiFunction<Terminal, String[]> kvctl, Terminal own, List<String> arguments) {
-        Terminal terminal = new Terminal(InputStream.nullInputStream(), own.err(), own.err(), own.environment(), own.workingDirectory(), false);
+        Terminal terminal = new Terminal(
+                InputStream.nullInputStream(), own.err(), own.err(), own.environment(), own.workingDirectory(), false);
         int exitCode = kvctl.applyAsInt(terminal, arguments.toArray(String[]::new));
         if (exitCode != 0) {
-            throw new CommandFailure(ExitCode.FAILURE, "the command exited with " + exitCode + " for the reason above, and is repeated", null);
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "the command exited with " + exitCode + " for the reason above, and is repeated",
+                    null);
         }
     }
 

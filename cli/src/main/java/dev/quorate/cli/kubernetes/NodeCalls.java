@@ -1,39 +1,39 @@
 package dev.quorate.cli.kubernetes;
 
-import dev.quorate.proto.admin.v1.AddTokenRequest;
-import dev.quorate.cli.kubernetes.Answers.Answer;
-import java.util.ArrayList;
-import dev.quorate.cli.kubernetes.Answers.Catalog;
-import java.io.Closeable;
 import dev.quorate.cli.connect.ClusterConnection;
-import java.util.stream.Collectors;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.proto.admin.v1.CreateUserRequest;
+import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Credentials;
-import java.time.Duration;
-import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.connect.Endpoint;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.nio.file.Files;
-import java.util.concurrent.Future;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.kubernetes.Answers.Answer;
+import dev.quorate.cli.kubernetes.Answers.Catalog;
+import dev.quorate.cli.kubernetes.Resources.Pod;
+import dev.quorate.cli.kubernetes.Resources.Secret;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurationConverter;
+import dev.quorate.proto.admin.v1.AddTokenRequest;
+import dev.quorate.proto.admin.v1.CreateUserRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetRingRequest;
 import dev.quorate.proto.admin.v1.GetRingResponse;
 import dev.quorate.proto.admin.v1.HintBacklog;
-import java.io.IOException;
-import java.util.List;
 import dev.quorate.proto.admin.v1.ListBucketsRequest;
 import dev.quorate.proto.admin.v1.ListHintsRequest;
-import java.util.Map;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import dev.quorate.cli.kubernetes.Resources.Pod;
-import dev.quorate.cli.kubernetes.Resources.Secret;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
-import dev.quorate.cli.connect.Stubs;
 import java.util.TreeMap;
-import dev.quorate.cli.connect.ClusterConnection.Effect;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
 /** Asks and changes the nodes of an installation, at the names of their pods, as an admin. */
 final class NodeCalls implements Closeable {
@@ -53,7 +53,8 @@ final class NodeCalls implements Closeable {
     /** Those that answered last, or else the first one. */
     private List<String> pods = List.of();
 
-    NodeCalls(Installation installation, String namespace, Duration timeout, InstallationCaretaker.Commands commands) throws IOException {
+    NodeCalls(Installation installation, String namespace, Duration timeout, InstallationCaretaker.Commands commands)
+            throws IOException {
         this.installation = installation;
         this.domain = installation.name() + "-nodes." + namespace + ".svc";
         this.timeout = timeout;
@@ -81,7 +82,9 @@ final class NodeCalls implements Closeable {
             // The kubelet reports late that a container runs, so one that seems stopped is asked too.
             if (!key.isEmpty() && (pod.runs() || pod.phase() == Pod.Phase.STOPPED)) {
                 Endpoint admin = endpoint(pod.name(), ADMIN_PORT);
-                calls.put(pod.name(), callers.submit(() -> ClusterConnection.readOnce(admin, timeout, NodeCalls::answer)));
+                calls.put(
+                        pod.name(),
+                        callers.submit(() -> ClusterConnection.readOnce(admin, timeout, NodeCalls::answer)));
             }
         }
         SortedMap<String, Answer> byPod = new TreeMap<>();
@@ -90,57 +93,83 @@ final class NodeCalls implements Closeable {
             try {
                 byPod.put(call.getKey(), call.getValue().get());
             } catch (ExecutionException e) {
-                silences.put(call.getKey(), e.getCause() instanceof CommandFailure failure ? failure.text() : String.valueOf(e.getCause()));
+                silences.put(
+                        call.getKey(),
+                        e.getCause() instanceof CommandFailure failure ? failure.text() : String.valueOf(e.getCause()));
             }
         }
         pods = byPod.isEmpty() ? List.of(installation.racks().get(0).pod(0)) : List.copyOf(byPod.keySet());
-        boolean withRows = resources.claims().stream().anyMatch(claim -> !claim.lostMachine().isEmpty());
-        Catalog catalog = new Answers(byPod, silences, null).newest()
-                .map(newest -> ClusterConnection.readOnce(endpoint(newest.getKey(), ADMIN_PORT), timeout, stubs -> catalog(stubs, withRows)))
+        boolean withRows = resources.claims().stream()
+                .anyMatch(claim -> !claim.lostMachine().isEmpty());
+        Catalog catalog = new Answers(byPod, silences, null)
+                .newest()
+                .map(newest -> ClusterConnection.readOnce(
+                        endpoint(newest.getKey(), ADMIN_PORT), timeout, stubs -> catalog(stubs, withRows)))
                 .orElse(null);
         return new Answers(byPod, silences, catalog);
     }
 
     private static Answer answer(Stubs stubs) {
         GetClusterResponse view = stubs.getCluster();
-        List<String> hintsFor = stubs.hints().listHints(ListHintsRequest.getDefaultInstance()).getBacklogsList().stream()
-                .map(HintBacklog::getOwner)
-                .toList();
+        List<String> hintsFor =
+                stubs.hints().listHints(ListHintsRequest.getDefaultInstance()).getBacklogsList().stream()
+                        .map(HintBacklog::getOwner)
+                        .toList();
         return new Answer(view, stubs.getNodeStatus().getState().equals("READY"), hintsFor);
     }
 
     private static Catalog catalog(Stubs stubs, boolean withRows) {
         Map<String, Integer> writeQuorums = new TreeMap<>();
-        stubs.buckets().listBuckets(ListBucketsRequest.getDefaultInstance()).getBucketsList()
-                .forEach(bucket -> writeQuorums.put(bucket.getName(), bucket.getSettings().getW()));
-        GetRingResponse ring = withRows ? stubs.cluster().getRing(GetRingRequest.getDefaultInstance()) : GetRingResponse.getDefaultInstance();
+        stubs.buckets()
+                .listBuckets(ListBucketsRequest.getDefaultInstance())
+                .getBucketsList()
+                .forEach(bucket ->
+                        writeQuorums.put(bucket.getName(), bucket.getSettings().getW()));
+        GetRingResponse ring = withRows
+                ? stubs.cluster().getRing(GetRingRequest.getDefaultInstance())
+                : GetRingResponse.getDefaultInstance();
         return new Catalog(
                 writeQuorums,
                 stubs.listUsers().getUsersList(),
-                Duration.ofSeconds(stubs.getAutoscale().getSettings().getReplaceAfter().getSeconds()),
-                ring.getRowsList().stream().map(row -> row.getOwnersList().stream().sorted().toList()).distinct().toList());
+                Duration.ofSeconds(
+                        stubs.getAutoscale().getSettings().getReplaceAfter().getSeconds()),
+                ring.getRowsList().stream()
+                        .map(row -> row.getOwnersList().stream().sorted().toList())
+                        .distinct()
+                        .toList());
     }
 
     void perform(Task.OfCluster task) {
         if (task instanceof Task.Found found) {
-            String source = found.snapshot().isEmpty() ? "--nodes=" + found.nodes() : "--from-snapshot=" + found.snapshot();
+            String source =
+                    found.snapshot().isEmpty() ? "--nodes=" + found.nodes() : "--from-snapshot=" + found.snapshot();
             run(List.of("cluster", "init", source), installation.initOptions());
         } else if (task instanceof Task.Configure configure) {
             run(List.of("autoscale", "set"), configure.options());
         } else if (task instanceof Task.CreateBucket create) {
-            run(List.of("bucket", "create", create.bucket().name()), create.bucket().options());
+            run(
+                    List.of("bucket", "create", create.bucket().name()),
+                    create.bucket().options());
         } else if (task instanceof Task.CreateUser create) {
-            change(stubs -> stubs.users().createUser(CreateUserRequest.newBuilder().setUser(create.user()).build()));
+            change(stubs -> stubs.users()
+                    .createUser(CreateUserRequest.newBuilder()
+                            .setUser(create.user())
+                            .build()));
         } else if (task instanceof Task.Grant grant) {
             change(stubs -> stubs.users().updateUser(grant.request()));
         } else {
             Task.AddToken add = (Task.AddToken) task;
-            change(stubs -> stubs.users().addToken(AddTokenRequest.newBuilder().setName(add.user()).setSha256(add.sha256()).build()));
+            change(stubs -> stubs.users()
+                    .addToken(AddTokenRequest.newBuilder()
+                            .setName(add.user())
+                            .setSha256(add.sha256())
+                            .build()));
         }
     }
 
     private void change(ClusterConnection.Call<?> call) {
-        List<Endpoint> admins = pods.stream().map(pod -> endpoint(pod, ADMIN_PORT)).toList();
+        List<Endpoint> admins =
+                pods.stream().map(pod -> endpoint(pod, ADMIN_PORT)).toList();
         try (ClusterConnection connection = new ClusterConnection(admins, timeout)) {
             connection.call(Effect.CHANGES, call);
         }

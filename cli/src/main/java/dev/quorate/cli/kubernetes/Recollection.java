@@ -4,6 +4,7 @@ import dev.quorate.cli.kubernetes.Resources.Claim;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
+
 /**
  * What one process has seen and done. One that starts without it applies the settings again, and waits longer for a machine.
  *

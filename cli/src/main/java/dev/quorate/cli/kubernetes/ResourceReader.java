@@ -1,33 +1,34 @@
 package dev.quorate.cli.kubernetes;
 
-import dev.quorate.cli.kubernetes.Installation.Account;
-import java.util.ArrayList;
-import dev.quorate.certificates.Authority;
-import java.util.Base64;
-import dev.quorate.cli.kubernetes.Resources.Budget;
-import dev.quorate.cli.kubernetes.Resources.Claim;
-import java.util.function.Function;
-import java.io.IOException;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import java.util.List;
-import dev.quorate.cli.machines.Machines;
-import java.util.Map;
-import dev.quorate.cli.kubernetes.Resources.Marks;
-import java.util.Optional;
-import java.util.regex.Pattern;
+import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Pem;
-import dev.quorate.cli.kubernetes.Resources.Pod;
+import dev.quorate.cli.kubernetes.Installation.Account;
 import dev.quorate.cli.kubernetes.Installation.Rack;
+import dev.quorate.cli.kubernetes.Resources.Budget;
+import dev.quorate.cli.kubernetes.Resources.Claim;
+import dev.quorate.cli.kubernetes.Resources.Marks;
+import dev.quorate.cli.kubernetes.Resources.Pod;
 import dev.quorate.cli.kubernetes.Resources.Ref;
 import dev.quorate.cli.kubernetes.Resources.Secret;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
 import dev.quorate.cli.kubernetes.Resources.StatefulSet;
-import java.util.stream.Stream;
+import dev.quorate.cli.machines.Machines;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.net.URLEncoder;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /** Reads {@link Resources} from the API server. It names no resource version, so no answer comes from an outdated cache. */
 final class ResourceReader {
     private static final int PAGE_ITEMS = 200;
@@ -49,7 +50,8 @@ final class ResourceReader {
     }
 
     Resources read() throws IOException, InterruptedException {
-        // The budget comes first, so that its version refuses a number from older sets. Pods come before the claims that are made for them.
+        // The budget comes first, so that its version refuses a number from older sets. Pods come before the claims
+        // that are made for them.
         Fields budget = required(paths.budget(installation.name()));
         List<Pod> pods = list(paths.pods(), installation.selector(), ResourceReader::pod);
         List<StatefulSet> sets = new ArrayList<>();
@@ -58,21 +60,30 @@ final class ResourceReader {
         }
         Map<String, Secret> secrets = new TreeMap<>();
         for (Account account : installation.accounts()) {
-            server.get(paths.secret(account.secret())).ifPresent(json -> secrets.put(account.secret(), secret(new Fields(json))));
+            server.get(paths.secret(account.secret()))
+                    .ifPresent(json -> secrets.put(account.secret(), secret(new Fields(json))));
         }
         Secret authority = authority();
-        return new Resources(sets, pods, claims(pods), new Budget(ref(budget), budget.number("spec", "minAvailable")), authority, secrets);
+        return new Resources(
+                sets,
+                pods,
+                claims(pods),
+                new Budget(ref(budget), budget.number("spec", "minAvailable")),
+                authority,
+                secrets);
     }
 
     private Fields required(String path) throws IOException, InterruptedException {
         return new Fields(server.get(path).orElseThrow(() -> new Machines.NotYet(path + " does not exist")));
     }
 
-    private <T> List<T> list(String path, String selector, Function<Fields, T> reader) throws IOException, InterruptedException {
+    private <T> List<T> list(String path, String selector, Function<Fields, T> reader)
+            throws IOException, InterruptedException {
         List<T> items = new ArrayList<>();
         String next = "";
         do {
-            Fields page = required(path + "?limit=" + PAGE_ITEMS + "&labelSelector=" + encoded(selector) + "&continue=" + encoded(next));
+            Fields page = required(path + "?limit=" + PAGE_ITEMS + "&labelSelector=" + encoded(selector) + "&continue="
+                    + encoded(next));
             page.each("items").map(reader).forEach(items::add);
             next = page.text("metadata", "continue");
         } while (!next.isEmpty());
@@ -94,11 +105,17 @@ final class ResourceReader {
 
     private static StatefulSet statefulSet(Fields set, Rack rack) {
         boolean observed = set.number("status", "observedGeneration") == set.number("metadata", "generation");
-        return new StatefulSet(ref(set), rack, set.number("spec", "replicas"), annotation(set, "values"), observed ? set.text("status", "updateRevision") : "");
+        return new StatefulSet(
+                ref(set),
+                rack,
+                set.number("spec", "replicas"),
+                annotation(set, "values"),
+                observed ? set.text("status", "updateRevision") : "");
     }
 
     static Pod pod(Fields pod) {
-        Fields state = entry(pod.each("status", "containerStatuses"), "name", "quorate").at("state");
+        Fields state = entry(pod.each("status", "containerStatuses"), "name", "quorate")
+                .at("state");
         Pod.Phase phase;
         String problem = "";
         if (pod.has("metadata", "deletionTimestamp")) {
@@ -144,19 +161,31 @@ final class ResourceReader {
     }
 
     List<Claim> claims(List<Pod> pods) throws IOException, InterruptedException {
-        List<Fields> found = list(paths.claims(), "", claim -> Optional.of(claim).filter(this::isOurs)).stream().flatMap(Optional::stream).toList();
+        List<Fields> found = list(
+                        paths.claims(), "", claim -> Optional.of(claim).filter(this::isOurs))
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
         Set<String> mounted = new TreeSet<>();
-        pods.stream().filter(pod -> pod.phase() != Pod.Phase.UNSCHEDULED).forEach(pod -> mounted.add(Claim.PREFIX + pod.name()));
+        pods.stream()
+                .filter(pod -> pod.phase() != Pod.Phase.UNSCHEDULED)
+                .forEach(pod -> mounted.add(Claim.PREFIX + pod.name()));
         if (!found.stream().allMatch(claim -> mounted.contains(ref(claim).name()))) {
             list(paths.pods(), "", ResourceReader::mountedClaims).forEach(mounted::addAll);
         }
         List<Claim> claims = new ArrayList<>();
         for (Fields claim : found) {
-            boolean bound = claim.text("status", "phase").equals("Bound") && !claim.has("metadata", "deletionTimestamp");
+            boolean bound =
+                    claim.text("status", "phase").equals("Bound") && !claim.has("metadata", "deletionTimestamp");
             boolean inUse = mounted.contains(ref(claim).name());
             boolean mayBeLost = bound && !inUse && installation.volumes().readsNodes();
-            claims.add(new Claim(ref(claim), claim.bytes("spec", "resources", "requests", "storage"), bound, inUse,
-                    mayBeLost ? lostMachine(claim.text("spec", "volumeName")) : "", marks(claim)));
+            claims.add(new Claim(
+                    ref(claim),
+                    claim.bytes("spec", "resources", "requests", "storage"),
+                    bound,
+                    inUse,
+                    mayBeLost ? lostMachine(claim.text("spec", "volumeName")) : "",
+                    marks(claim)));
         }
         return claims;
     }
@@ -168,30 +197,46 @@ final class ResourceReader {
                 .map(label -> label.split("=", 2))
                 .allMatch(label -> claim.text("metadata", "labels", label[0]).equals(label[1]));
         return name.startsWith(Claim.PREFIX)
-                && (labelled || installation.racks().stream().anyMatch(rack -> rack.replicasWith(name.substring(Claim.PREFIX.length())) > 0));
+                && (labelled
+                        || installation.racks().stream()
+                                .anyMatch(rack -> rack.replicasWith(name.substring(Claim.PREFIX.length())) > 0));
     }
 
     private static List<String> mountedClaims(Fields pod) {
         return pod.has("spec", "nodeName")
-                ? pod.each("spec", "volumes").map(volume -> volume.text("persistentVolumeClaim", "claimName")).toList()
+                ? pod.each("spec", "volumes")
+                        .map(volume -> volume.text("persistentVolumeClaim", "claimName"))
+                        .toList()
                 : List.of();
     }
 
     private static Marks marks(Fields claim) {
-        return new Marks(annotation(claim, "cluster"), annotation(claim, "node"), annotation(claim, "rescued").equals("true"),
-                annotation(claim, "former").equals("true"), annotation(claim, "snapshot"));
+        return new Marks(
+                annotation(claim, "cluster"),
+                annotation(claim, "node"),
+                annotation(claim, "rescued").equals("true"),
+                annotation(claim, "former").equals("true"),
+                annotation(claim, "snapshot"));
     }
 
     /** Some network volumes name a machine too, so the kind of the volume must also say that it is local. */
     private String lostMachine(String volumeName) throws IOException, InterruptedException {
-        Fields volume = new Fields(server.get("/api/v1/persistentvolumes/" + volumeName).orElseGet(JsonObject::new)).at("spec");
-        boolean local = volume.has("local") || volume.has("hostPath") || installation.volumes().localDrivers().contains(volume.text("csi", "driver"));
-        List<Fields> alternatives = volume.each("nodeAffinity", "required", "nodeSelectorTerms").toList();
+        Fields volume =
+                new Fields(server.get("/api/v1/persistentvolumes/" + volumeName).orElseGet(JsonObject::new)).at("spec");
+        boolean local = volume.has("local")
+                || volume.has("hostPath")
+                || installation.volumes().localDrivers().contains(volume.text("csi", "driver"));
+        List<Fields> alternatives =
+                volume.each("nodeAffinity", "required", "nodeSelectorTerms").toList();
         if (!local || alternatives.size() != 1) {
             return "";
         }
-        Fields tie = alternatives.get(0).each("matchExpressions")
-                .filter(each -> MACHINE_LABEL.matcher(each.text("key")).matches() && each.text("operator").equals("In") && each.texts("values").size() == 1)
+        Fields tie = alternatives
+                .get(0)
+                .each("matchExpressions")
+                .filter(each -> MACHINE_LABEL.matcher(each.text("key")).matches()
+                        && each.text("operator").equals("In")
+                        && each.texts("values").size() == 1)
                 .findFirst()
                 .orElse(null);
         if (tie == null) {
@@ -199,7 +244,8 @@ final class ResourceReader {
         }
         String machine = tie.texts("values").get(0);
         // The label need not be the Node's name, and a Node that has just returned may lack the label of its driver.
-        boolean gone = list("/api/v1/nodes", tie.text("key") + "=" + machine, ResourceReader::ref).isEmpty()
+        boolean gone = list("/api/v1/nodes", tie.text("key") + "=" + machine, ResourceReader::ref)
+                        .isEmpty()
                 && server.get("/api/v1/nodes/" + machine).isEmpty();
         return gone ? machine : "";
     }

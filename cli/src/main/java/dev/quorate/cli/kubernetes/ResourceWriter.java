@@ -1,26 +1,28 @@
 package dev.quorate.cli.kubernetes;
 
-import dev.quorate.certificates.Authority;
 import com.google.gson.GsonBuilder;
-import java.util.HexFormat;
-import java.io.IOException;
-import java.time.Instant;
 import com.google.gson.JsonObject;
-import dev.quorate.cli.machines.KubernetesApi;
-import java.util.Map;
+import dev.quorate.certificates.Authority;
 import dev.quorate.cli.kubernetes.Resources.Marks;
-import dev.quorate.cli.terminal.NewToken;
 import dev.quorate.cli.kubernetes.Resources.Ref;
 import dev.quorate.cli.kubernetes.Resources.Secret;
+import dev.quorate.cli.machines.KubernetesApi;
+import dev.quorate.cli.terminal.NewToken;
+import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.TreeMap;
+
 /** Performs tasks at the API server. Each request names the version of its object, so a controller that was slow changes nothing. */
 record ResourceWriter(KubernetesApi api, ApiPaths paths) {
     private static final int PASSWORD_BYTES = 24;
 
     void perform(Task.OfKubernetes task) throws IOException, InterruptedException {
         if (task instanceof Task.CreateAuthority create) {
-            Map<String, String> files = Map.of(Secret.KEY, Authority.create(Instant.now()).pem());
+            Map<String, String> files =
+                    Map.of(Secret.KEY, Authority.create(Instant.now()).pem());
             patch(paths.secret(create.secret().name()), create.secret(), Map.of(), Map.of("stringData", files));
         } else if (task instanceof Task.FillSecret fill) {
             fill(fill);
@@ -50,8 +52,17 @@ record ResourceWriter(KubernetesApi api, ApiPaths paths) {
     }
 
     private static Map<String, String> annotations(Marks marks) {
-        return Map.of("cluster", marks.cluster(), "node", marks.node(), "rescued", marks.rescued() ? "true" : "",
-                "former", marks.former() ? "true" : "", "snapshot", marks.snapshot());
+        return Map.of(
+                "cluster",
+                marks.cluster(),
+                "node",
+                marks.node(),
+                "rescued",
+                marks.rescued() ? "true" : "",
+                "former",
+                marks.former() ? "true" : "",
+                "snapshot",
+                marks.snapshot());
     }
 
     private void fill(Task.FillSecret task) throws IOException, InterruptedException {
@@ -65,18 +76,34 @@ record ResourceWriter(KubernetesApi api, ApiPaths paths) {
             new SecureRandom().nextBytes(password);
             files.put(Secret.PASSWORDS, HexFormat.of().formatHex(password));
         }
-        patch(paths.secret(task.secret().name()), task.secret(), newToken ? Map.of("cluster", "") : Map.of(), Map.of("stringData", files));
+        patch(
+                paths.secret(task.secret().name()),
+                task.secret(),
+                newToken ? Map.of("cluster", "") : Map.of(),
+                Map.of("stringData", files));
     }
 
     /** It names only the uid, since the server itself changes the pod before it deletes it. */
     private void evict(Ref pod) throws IOException, InterruptedException {
-        send("POST", paths.pods() + "/" + pod.name() + "/eviction",
-                Map.of("apiVersion", "policy/v1", "kind", "Eviction", "metadata", Map.of("name", pod.name()),
-                        "deleteOptions", Map.of("preconditions", Map.of("uid", pod.uid()))));
+        send(
+                "POST",
+                paths.pods() + "/" + pod.name() + "/eviction",
+                Map.of(
+                        "apiVersion",
+                        "policy/v1",
+                        "kind",
+                        "Eviction",
+                        "metadata",
+                        Map.of("name", pod.name()),
+                        "deleteOptions",
+                        Map.of("preconditions", Map.of("uid", pod.uid()))));
     }
 
     private void delete(String collection, Ref object) throws IOException, InterruptedException {
-        send("DELETE", collection + "/" + object.name(), Map.of("preconditions", Map.of("uid", object.uid(), "resourceVersion", object.version())));
+        send(
+                "DELETE",
+                collection + "/" + object.name(),
+                Map.of("preconditions", Map.of("uid", object.uid(), "resourceVersion", object.version())));
     }
 
     private void patchSpec(String path, Ref object, Map<String, ?> spec) throws IOException, InterruptedException {
@@ -84,9 +111,11 @@ record ResourceWriter(KubernetesApi api, ApiPaths paths) {
     }
 
     /** @param annotations an empty one is removed */
-    private void patch(String path, Ref object, Map<String, String> annotations, Map<String, ?> fields) throws IOException, InterruptedException {
+    private void patch(String path, Ref object, Map<String, String> annotations, Map<String, ?> fields)
+            throws IOException, InterruptedException {
         JsonObject changed = new JsonObject();
-        annotations.forEach((name, value) -> changed.addProperty(Resources.ANNOTATION + name, value.isEmpty() ? null : value));
+        annotations.forEach(
+                (name, value) -> changed.addProperty(Resources.ANNOTATION + name, value.isEmpty() ? null : value));
         Map<String, Object> patch = new TreeMap<>(fields);
         patch.put("metadata", Map.of("resourceVersion", object.version(), "annotations", changed));
         send("PATCH", path + "?fieldManager=quorate-controller", patch);

@@ -1,20 +1,27 @@
 package dev.quorate.cli.kubernetes;
 
 import com.google.protobuf.ByteString;
-import java.util.stream.IntStream;
+import dev.quorate.cli.kubernetes.Installation.Rack;
+import dev.quorate.cli.terminal.NewToken;
 import java.util.List;
 import java.util.Map;
-import dev.quorate.cli.terminal.NewToken;
 import java.util.Optional;
-import dev.quorate.cli.kubernetes.Installation.Rack;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 /**
  * What Kubernetes has of an installation.
  *
  * @param authority the Secret of the CA
  * @param secrets those of the users that exist, by name
  */
-record Resources(List<StatefulSet> sets, List<Pod> pods, List<Claim> claims, Budget budget, Secret authority, Map<String, Secret> secrets) {
+record Resources(
+        List<StatefulSet> sets,
+        List<Pod> pods,
+        List<Claim> claims,
+        Budget budget,
+        Secret authority,
+        Map<String, Secret> secrets) {
     static final String ANNOTATION = "quorate.dev/";
 
     /** One state of one object. A change that names it is refused if the object has changed, or another has got its name. */
@@ -125,11 +132,15 @@ record Resources(List<StatefulSet> sets, List<Pod> pods, List<Claim> claims, Bud
 
     /** Whether all StatefulSets are of that rendering, and their revisions are known. Tools apply one object after the other. */
     boolean areOf(Installation installation) {
-        return sets.stream().allMatch(set -> set.values().equals(installation.values()) && !set.revision().isEmpty());
+        return sets.stream()
+                .allMatch(set -> set.values().equals(installation.values())
+                        && !set.revision().isEmpty());
     }
 
     boolean isOutdated(Pod pod) {
-        return setOf(pod.name()).filter(set -> !set.revision().equals(pod.revision())).isPresent();
+        return setOf(pod.name())
+                .filter(set -> !set.revision().equals(pod.revision()))
+                .isPresent();
     }
 
     /** Empty if that pod is ready. */

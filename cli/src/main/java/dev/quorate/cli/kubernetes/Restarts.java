@@ -1,15 +1,16 @@
 package dev.quorate.cli.kubernetes;
 
-import java.util.stream.IntStream;
-import java.util.Comparator;
-import java.util.function.Function;
-import java.util.List;
-import dev.quorate.proto.admin.v1.Member;
-import java.util.Optional;
 import dev.quorate.cli.kubernetes.Resources.Pod;
+import dev.quorate.proto.admin.v1.Member;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /** Decides which pod restarts for a new template, and keeps the disruption budget at one pod. Pure. */
 record Restarts(Resources resources, Answers answers) {
     /**
@@ -30,7 +31,8 @@ record Restarts(Resources resources, Answers answers) {
         Set<String> pods = countedPods();
         resources.sets().stream()
                 .filter(set -> set.rack().name().equals(rack))
-                .forEach(set -> IntStream.range(0, total).mapToObj(set.rack()::pod).forEach(pods::add));
+                .forEach(set ->
+                        IntStream.range(0, total).mapToObj(set.rack()::pod).forEach(pods::add));
         return keep(Math.max(resources.budget().minAvailable(), pods.size() - 1));
     }
 
@@ -41,9 +43,14 @@ record Restarts(Resources resources, Answers answers) {
     private Set<String> countedPods() {
         Set<String> pods = new TreeSet<>(resources.wantedPods());
         resources.pods().stream().filter(Pod::runs).forEach(pod -> pods.add(pod.name()));
-        answers.owners().stream().map(Answers::podOf).filter(pod -> resources.setOf(pod).isPresent()).forEach(pods::add);
+        answers.owners().stream()
+                .map(Answers::podOf)
+                .filter(pod -> resources.setOf(pod).isPresent())
+                .forEach(pods::add);
         if (!answers.isConfirmed()) {
-            resources.claims().stream().filter(claim -> !claim.marks().former()).forEach(claim -> pods.add(claim.pod()));
+            resources.claims().stream()
+                    .filter(claim -> !claim.marks().former())
+                    .forEach(claim -> pods.add(claim.pod()));
         }
         return pods;
     }
@@ -54,16 +61,22 @@ record Restarts(Resources resources, Answers answers) {
         return outdated()
                 .filter(this::servesNobody)
                 .filter(pod -> !suspect || !resources.hasData(pod.name()))
-                .<Task>map(pod -> new Task.DeletePod(pod.ref(), "delete the pod " + pod.name() + ", which is outdated and does not serve"))
+                .<Task>map(pod -> new Task.DeletePod(
+                        pod.ref(), "delete the pod " + pod.name() + ", which is outdated and does not serve"))
                 .toList();
     }
 
     /** Whether the new template has cost a member, and works for none. A sound pod that has merely crashed must then keep the one that it has. */
     private boolean isTemplateSuspect() {
-        List<String> renewed = resources.pods().stream().filter(pod -> !resources.isOutdated(pod)).map(Pod::name).toList();
+        List<String> renewed = resources.pods().stream()
+                .filter(pod -> !resources.isOutdated(pod))
+                .map(Pod::name)
+                .toList();
         return renewed.stream().noneMatch(answers.byPod()::containsKey)
-                && renewed.stream().flatMap(pod -> resources.claimOf(pod).stream())
-                        .anyMatch(claim -> claim.marks().hasData() && claim.lostMachine().isEmpty());
+                && renewed.stream()
+                        .flatMap(pod -> resources.claimOf(pod).stream())
+                        .anyMatch(claim ->
+                                claim.marks().hasData() && claim.lostMachine().isEmpty());
     }
 
     private Stream<Pod> outdated() {
@@ -89,9 +102,10 @@ record Restarts(Resources resources, Answers answers) {
             return List.of();
         }
         Optional<String> objection = objectionTo(pod.name());
-        return List.of(objection.isPresent()
-                ? new Task.Wait(pod.name() + " restarts later, because " + objection.get())
-                : new Task.Evict(pod.ref(), "evict " + pod.name() + ", which is outdated"));
+        return List.of(
+                objection.isPresent()
+                        ? new Task.Wait(pod.name() + " restarts later, because " + objection.get())
+                        : new Task.Evict(pod.ref(), "evict " + pod.name() + ", which is outdated"));
     }
 
     private boolean isWell(Pod pod) {
@@ -102,9 +116,13 @@ record Restarts(Resources resources, Answers answers) {
         if (!answers.isConfirmed()) {
             return Optional.of("no majority of the voters answers");
         }
-        List<Member> others = answers.owners().stream().filter(member -> !Answers.podOf(member).equals(pod)).toList();
+        List<Member> others = answers.owners().stream()
+                .filter(member -> !Answers.podOf(member).equals(pod))
+                .toList();
         List<String> ids = others.stream().map(Member::getId).toList();
-        return first(resources.wantedPods(), other -> other.equals(pod) ? Optional.empty() : resources.whyUnready(other))
+        return first(
+                        resources.wantedPods(),
+                        other -> other.equals(pod) ? Optional.empty() : resources.whyUnready(other))
                 .or(() -> first(others, answers::whyUnready))
                 .or(() -> first(ids, id -> brokenLink(id, ids)))
                 .or(() -> first(ids, this::missingHints));
@@ -119,7 +137,8 @@ record Restarts(Resources resources, Answers answers) {
     }
 
     private Optional<String> missingHints(String member) {
-        return answers.byPod().values().stream().anyMatch(answer -> answer.hintsFor().contains(member))
+        return answers.byPod().values().stream()
+                        .anyMatch(answer -> answer.hintsFor().contains(member))
                 ? Optional.of(member + " has not received all its hints")
                 : Optional.empty();
     }

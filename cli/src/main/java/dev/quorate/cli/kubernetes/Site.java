@@ -1,6 +1,7 @@
 package dev.quorate.cli.kubernetes;
 
 import java.io.IOException;
+
 /** Kubernetes and the nodes, as far as they belong to one installation. Methods fail as those of {@link dev.quorate.cli.machines.Machines} do. */
 interface Site {
     Resources resources() throws IOException, InterruptedException;

@@ -1,11 +1,12 @@
 package dev.quorate.cli.kubernetes;
 
 import com.google.protobuf.ByteString;
-import java.util.List;
 import dev.quorate.cli.kubernetes.Resources.Marks;
 import dev.quorate.cli.kubernetes.Resources.Ref;
 import dev.quorate.proto.admin.v1.UpdateUserRequest;
 import dev.quorate.proto.admin.v1.User;
+import java.util.List;
+
 /** One thing that the controller does. It can be repeated, and names the state of the object for which it was decided. */
 sealed interface Task {
     /** For the log: an imperative, or the reason of a wait. */

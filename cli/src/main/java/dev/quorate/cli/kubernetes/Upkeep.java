@@ -1,16 +1,15 @@
 package dev.quorate.cli.kubernetes;
 
+import dev.quorate.cli.autoscale.Controller.Event.Kind;
+import dev.quorate.cli.autoscale.Journal;
+import dev.quorate.cli.machines.Machines;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.time.Instant;
-import dev.quorate.cli.autoscale.Journal;
 import java.util.List;
-import dev.quorate.cli.machines.Machines;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Supplier;
-import dev.quorate.cli.autoscale.Controller.Event.Kind;
+import org.jspecify.annotations.Nullable;
 
 /** Looks, asks {@link Agenda}, and has its tasks performed. After any error of Kubernetes or a node, the next step begins with a new look. */
 final class Upkeep {
@@ -39,7 +38,8 @@ final class Upkeep {
         List<Task> tasks = latest().tasks();
         for (Task task : tasks) {
             if (task instanceof Task.Exit) {
-                throw CommandFailure.precondition(task.words(),
+                throw CommandFailure.precondition(
+                        task.words(),
                         "if the next start says so too, remove the claims of the cluster that you do not want; their annotation "
                                 + Resources.ANNOTATION + "cluster has its id");
             } else if (task instanceof Task.Wait) {
@@ -72,7 +72,10 @@ final class Upkeep {
 
     private boolean perform(Task task, Journal journal) throws IOException, InterruptedException {
         // These depend on more than the object that they name, and the tasks before them may have taken long.
-        boolean isGrave = task instanceof Task.DeleteClaim || task instanceof Task.Evict || task instanceof Task.Found || task instanceof Task.CreateAuthority;
+        boolean isGrave = task instanceof Task.DeleteClaim
+                || task instanceof Task.Evict
+                || task instanceof Task.Found
+                || task instanceof Task.CreateAuthority;
         if (isGrave && !(look() && latest().tasks().contains(task))) {
             throw new Machines.NotYet("a second look does not confirm it");
         }

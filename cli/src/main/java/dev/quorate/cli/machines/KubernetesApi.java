@@ -1,6 +1,5 @@
 package dev.quorate.cli.machines;
 
-import java.util.Optional;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -25,6 +24,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -171,7 +171,8 @@ public final class KubernetesApi {
         if (status / 100 != 2) {
             throw new CommandFailure(
                     status == 401 || status == 403 ? ExitCode.DENIED : ExitCode.FAILURE,
-                    "the API server answered " + status + " to " + response.request().method() + " of "
+                    "the API server answered " + status + " to "
+                            + response.request().method() + " of "
                             + response.uri().getPath() + ": " + message(response.body()),
                     null);
         }
@@ -182,8 +183,8 @@ public final class KubernetesApi {
     }
 
     private HttpRequest.Builder requestTo(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server + path))
-                .header("Accept", "application/json");
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(server + path)).header("Accept", "application/json");
         if (isEncrypted()) {
             // The kubelet replaces the token about every hour.
             Path file = account.resolve("token");

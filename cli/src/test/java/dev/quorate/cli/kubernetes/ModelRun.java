@@ -1,27 +1,28 @@
 package dev.quorate.cli.kubernetes;
 
-import dev.quorate.cli.kubernetes.Installation.Account;
-import java.util.ArrayList;
-import dev.quorate.cli.kubernetes.Resources.Budget;
-import java.io.IOException;
-import dev.quorate.cli.autoscale.Journal;
-import java.util.List;
-import java.util.Map;
-import dev.quorate.cli.kubernetes.Resources.Marks;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import dev.quorate.cli.kubernetes.Resources.Pod;
-import dev.quorate.cli.kubernetes.Installation.Rack;
-import java.util.Random;
-import dev.quorate.proto.admin.v1.Right;
-import dev.quorate.cli.kubernetes.Resources.Secret;
-import java.util.stream.Stream;
-import dev.quorate.proto.admin.v1.TokenHash;
-import dev.quorate.proto.admin.v1.User;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.cli.autoscale.Controller.Event;
+import dev.quorate.cli.autoscale.Journal;
+import dev.quorate.cli.kubernetes.Installation.Account;
+import dev.quorate.cli.kubernetes.Installation.Rack;
 import dev.quorate.cli.kubernetes.ModelWorld.Disk;
 import dev.quorate.cli.kubernetes.ModelWorld.Node;
+import dev.quorate.cli.kubernetes.Resources.Budget;
+import dev.quorate.cli.kubernetes.Resources.Marks;
+import dev.quorate.cli.kubernetes.Resources.Pod;
 import dev.quorate.cli.kubernetes.Resources.Pod.Phase;
+import dev.quorate.cli.kubernetes.Resources.Secret;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.proto.admin.v1.Right;
+import dev.quorate.proto.admin.v1.TokenHash;
+import dev.quorate.proto.admin.v1.User;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
 
 /** The controller on a {@link ModelSite}, with the faults and the work of operators that a seed chooses. */
 final class ModelRun {
@@ -61,9 +62,21 @@ final class ModelRun {
     }
 
     void restart(boolean acts) {
-        User shop = User.newBuilder().setName("shop").addRights(Right.newBuilder().setBucket("carts")).build();
-        Installation installation = new Installation("db", "", "", racks, snapshot, List.of(), List.of(),
-                List.of(new Installation.NewBucket("carts", List.of())), List.of(new Account(shop, "shop", false)), new Installation.Volumes(2, true, List.of()));
+        User shop = User.newBuilder()
+                .setName("shop")
+                .addRights(Right.newBuilder().setBucket("carts"))
+                .build();
+        Installation installation = new Installation(
+                "db",
+                "",
+                "",
+                racks,
+                snapshot,
+                List.of(),
+                List.of(),
+                List.of(new Installation.NewBucket("carts", List.of())),
+                List.of(new Account(shop, "shop", false)),
+                new Installation.Volumes(2, true, List.of()));
         controller = new Upkeep(installation, site, () -> world.now, acts);
     }
 
@@ -142,7 +155,11 @@ final class ModelRun {
                 if (node != null) {
                     node.refills = true;
                     // The probe may not have noticed it yet.
-                    world.enter(pod, random.nextBoolean() ? Phase.RUNNING : world.pods.get(pod).phase());
+                    world.enter(
+                            pod,
+                            random.nextBoolean()
+                                    ? Phase.RUNNING
+                                    : world.pods.get(pod).phase());
                 }
             }
             default -> {}
@@ -158,7 +175,8 @@ final class ModelRun {
             case 13, 14 -> removeLast(MemberStatus.MEMBER_STATUS_REMOVED);
             case 15 -> reinstall();
             case 16 -> pause(true);
-            case 17 -> Stream.ofNullable(world.disks.get(ModelWorld.LAST)).forEach(disk -> disk.mountedByStranger = true);
+            case 17 ->
+                Stream.ofNullable(world.disks.get(ModelWorld.LAST)).forEach(disk -> disk.mountedByStranger = true);
             case 18, 19 -> {
                 if (world.running("a-0") != null) {
                     site.staleViews.putIfAbsent("a-0", world.viewOf("a-0"));
@@ -243,20 +261,30 @@ final class ModelRun {
     void assertSettled() {
         int tasks = site.done.size();
         calmSteps(2, false);
-        assertThat(site.done.stream().skip(tasks).filter(task -> !(task instanceof Task.Configure))).isEmpty();
-        assertThat(controller.isReady()).as("the controller never becomes ready: %s", log.get(log.size() - 1)).isTrue();
+        assertThat(site.done.stream().skip(tasks).filter(task -> !(task instanceof Task.Configure)))
+                .isEmpty();
+        assertThat(controller.isReady())
+                .as("the controller never becomes ready: %s", log.get(log.size() - 1))
+                .isTrue();
         for (Node node : world.ownersBeside("")) {
-            assertThat(world.pods.get(node.pod)).returns(Phase.READY, Pod::phase).returns(world.revision, Pod::revision);
+            assertThat(world.pods.get(node.pod))
+                    .returns(Phase.READY, Pod::phase)
+                    .returns(world.revision, Pod::revision);
             assertThat(world.disks.get(node.pod).marks.node()).isEqualTo(node.id);
             assertThat(world.disks.get(node.pod).bytes).isEqualTo(2);
         }
         assertThat(world.budget.minAvailable()).isEqualTo(world.pods.size() - 1);
         assertThat(world.buckets).containsKey("carts");
         assertThat(world.user.getRightsList()).extracting(Right::getBucket).containsExactly("carts");
-        assertThat(world.user.getTokensList()).extracting(TokenHash::getSha256).containsExactly(world.secret.tokenHash());
+        assertThat(world.user.getTokensList())
+                .extracting(TokenHash::getSha256)
+                .containsExactly(world.secret.tokenHash());
     }
 
     List<String> deletedClaims() {
-        return site.done.stream().filter(Task.DeleteClaim.class::isInstance).map(task -> ((Task.DeleteClaim) task).claim().name()).toList();
+        return site.done.stream()
+                .filter(Task.DeleteClaim.class::isInstance)
+                .map(task -> ((Task.DeleteClaim) task).claim().name())
+                .toList();
     }
 }

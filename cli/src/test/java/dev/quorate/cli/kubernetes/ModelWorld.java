@@ -1,22 +1,23 @@
 package dev.quorate.cli.kubernetes;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.cli.kubernetes.Resources.Budget;
 import dev.quorate.cli.kubernetes.Resources.Claim;
-import java.time.Duration;
-import dev.quorate.proto.admin.v1.GetClusterResponse;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import dev.quorate.cli.kubernetes.Resources.Marks;
-import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.cli.kubernetes.Resources.Pod;
+import dev.quorate.cli.kubernetes.Resources.Pod.Phase;
 import dev.quorate.cli.kubernetes.Resources.Ref;
 import dev.quorate.cli.kubernetes.Resources.Secret;
-import java.util.TreeMap;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.User;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.quorate.cli.kubernetes.Resources.Pod.Phase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The truth about an installation in three zones: what Kubernetes and the nodes do by themselves. The nodes of the first three pods are the voters. */
 final class ModelWorld {
@@ -98,11 +99,16 @@ final class ModelWorld {
     }
 
     Node activeOn(String pod) {
-        return nodes.stream().filter(node -> node.pod.equals(pod) && node.isActive()).findFirst().orElse(null);
+        return nodes.stream()
+                .filter(node -> node.pod.equals(pod) && node.isActive())
+                .findFirst()
+                .orElse(null);
     }
 
     List<Node> ownersBeside(String pod) {
-        return nodes.stream().filter(node -> node.owns() && !node.pod.equals(pod)).toList();
+        return nodes.stream()
+                .filter(node -> node.owns() && !node.pod.equals(pod))
+                .toList();
     }
 
     boolean hasItsData(Node node) {
@@ -183,12 +189,16 @@ final class ModelWorld {
 
     /** As the API server does, for the controller and for a drain. Returns false if the budget refuses. */
     boolean evict(String name) {
-        long others = PODS.stream().filter(pod -> !pod.equals(name) && is(pod, Phase.READY)).count();
+        long others = PODS.stream()
+                .filter(pod -> !pod.equals(name) && is(pod, Phase.READY))
+                .count();
         if (budget.minAvailable() == 0 || others < budget.minAvailable()) {
             return false;
         }
         if (running(name) != null) {
-            assertThat(ownersBeside(name)).as("the budget lets a second node stop").allMatch(node -> is(node.pod, Phase.READY));
+            assertThat(ownersBeside(name))
+                    .as("the budget lets a second node stop")
+                    .allMatch(node -> is(node.pod, Phase.READY));
         }
         enter(name, Phase.TERMINATING);
         return true;
@@ -203,7 +213,11 @@ final class ModelWorld {
                 .setRescuedKeys(disks.get(pod).rescued ? 1 : 0)
                 .addAllVoters(List.of("n1", "n2", "n3"));
         for (Node node : nodes) {
-            view.addMembersBuilder().setId(node.id).setStatus(node.status).setPeerAddress(node.pod + ".db-nodes:7401").setReachable(running(node.pod) == node);
+            view.addMembersBuilder()
+                    .setId(node.id)
+                    .setStatus(node.status)
+                    .setPeerAddress(node.pod + ".db-nodes:7401")
+                    .setReachable(running(node.pod) == node);
         }
         return view.build();
     }

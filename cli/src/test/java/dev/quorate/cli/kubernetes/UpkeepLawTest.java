@@ -1,18 +1,19 @@
 package dev.quorate.cli.kubernetes;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.LongStream;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.quorate.core.mistakes.Planted;
-import dev.quorate.core.Seeds;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import dev.quorate.core.mistakes.WithMistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.Seeds;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** The controller never deletes a claim outside its two cases, stops a second node, or bootstraps over data. {@link ModelSite} has those checks. */
 class UpkeepLawTest {
     private static final int SEEDS = 50;
@@ -84,12 +85,14 @@ class UpkeepLawTest {
     })
     void theSeedsCatch(String mistake, long firstSeed, String damage) {
         AtomicLong seed = new AtomicLong(firstSeed - 1);
-        Planted.during(mistake, () -> assertThatThrownBy(() -> {
-                    while (seed.incrementAndGet() < firstSeed + SEARCHED_SEEDS) {
-                        stormAndHeal(seed.get());
-                    }
-                })
-                .hasMessageContaining(damage));
+        Planted.during(
+                mistake,
+                () -> assertThatThrownBy(() -> {
+                            while (seed.incrementAndGet() < firstSeed + SEARCHED_SEEDS) {
+                                stormAndHeal(seed.get());
+                            }
+                        })
+                        .hasMessageContaining(damage));
         System.out.println(mistake + " is caught at seed " + seed);
     }
 }

@@ -1,13 +1,15 @@
 package dev.quorate.cli.kubernetes;
 
-import dev.quorate.cli.kubernetes.Resources.Pod;
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.quorate.cli.terminal.CommandFailure;
-import java.util.List;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.cli.kubernetes.Resources.Pod;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
 class UpkeepTest {
     private static ModelRun serving(int nodes) {
         ModelRun run = new ModelRun(nodes == 4 ? 2 : 1);
@@ -99,7 +101,9 @@ class UpkeepTest {
         ModelRun run = serving(3);
         run.world.cluster = "second";
 
-        assertThatThrownBy(() -> run.step(false)).isInstanceOf(CommandFailure.class).hasMessageContaining("first and second");
+        assertThatThrownBy(() -> run.step(false))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("first and second");
         run.restart(true);
         assertThatThrownBy(() -> run.step(false)).as("the claims remember").hasMessageContaining("first and second");
     }

@@ -1,23 +1,24 @@
 package dev.quorate.integration.install;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import dev.quorate.integration.process.Programs;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import dev.quorate.integration.process.ThisRelease;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.process.ThisRelease;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scenarios of {@code integration-tests/kubernetes}: the package's chart and manifests on a real control plane. */
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
@@ -34,21 +35,23 @@ final class KubernetesIT {
 
     @ParameterizedTest
     @EnabledIfSystemProperty(named = "kubernetes.full", matches = "true")
-    @ValueSource(strings = {
-        "larger-volumes+bad-image+lost-claim+new-addresses+drain+rollout",
-        "dead-machine+redis+two-clusters",
-        "scale-down+autoscale+zone-fails+reinstall",
-        "one-apply",
-        "snapshot",
-        "--manifests lost-claim+new-addresses+drain+rollout+autoscale"
-    })
+    @ValueSource(
+            strings = {
+                "larger-volumes+bad-image+lost-claim+new-addresses+drain+rollout",
+                "dead-machine+redis+two-clusters",
+                "scale-down+autoscale+zone-fails+reinstall",
+                "one-apply",
+                "snapshot",
+                "--manifests lost-claim+new-addresses+drain+rollout+autoscale"
+            })
     void theClusterOutlastsWhatTeamsDoToIt(String scenarios) throws Exception {
         play(scenarios);
     }
 
     private void play(String arguments) throws IOException, InterruptedException {
         Path rig = ThisRelease.CHECKOUT.resolve("integration-tests/kubernetes/run");
-        List<String> command = new ArrayList<>(List.of(rig.toString(), "--archive", ThisRelease.archive().toString()));
+        List<String> command = new ArrayList<>(
+                List.of(rig.toString(), "--archive", ThisRelease.archive().toString()));
         command.addAll(List.of(arguments.split(" ")));
 
         Ended ended = Programs.run(command, Map.of("TMPDIR", folder.toString()), folder, Duration.ofMinutes(35));

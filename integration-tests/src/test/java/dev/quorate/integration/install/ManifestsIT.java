@@ -1,23 +1,24 @@
 package dev.quorate.integration.install;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import com.google.gson.Gson;
-import java.io.IOException;
-import com.google.gson.JsonElement;
-import dev.quorate.cli.KvctlModel;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import dev.quorate.testing.Patience;
-import dev.quorate.integration.process.Programs;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import dev.quorate.cli.KvctlModel;
+import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.testing.Patience;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.ParseResult;
 
 /** What the chart and the plain manifests render, without a server. {@link KubernetesIT} runs them. */
@@ -25,14 +26,16 @@ final class ManifestsIT {
     private static final String REPOSITORY = System.getProperty("repository");
     private static final String TEMPLATE =
             "helm template db \"$REPOSITORY/deploy/helm/quorate\" -n shop --set 'image.repository=quorate,zones={a,b,c}'";
-    private static final String SWITCHES = "redis.enabled=true,redis.tlsSecret=tls,snapshots.store=s3://backups,snapshots.schedule=@daily";
+    private static final String SWITCHES =
+            "redis.enabled=true,redis.tlsSecret=tls,snapshots.store=s3://backups,snapshots.schedule=@daily";
 
     @TempDir
     private Path folder;
 
     /** Skips the test if the script's program is missing. */
     private Ended shell(String script) throws IOException, InterruptedException {
-        Ended ended = Programs.run(List.of("sh", "-ec", script), Map.of("REPOSITORY", REPOSITORY), folder, Patience.LIMIT);
+        Ended ended =
+                Programs.run(List.of("sh", "-ec", script), Map.of("REPOSITORY", REPOSITORY), folder, Patience.LIMIT);
         assumeTrue(ended.exitCode() != 127, ended.err());
         return ended;
     }
@@ -48,23 +51,25 @@ final class ManifestsIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "image.repository=|image.repository is required",
-        "zones=null|zones",
-        "zones={a,A}|zones must differ",
-        "zones={a,b,c,d}|nodes.min is 3, but each of the 4 zones",
-        "replicas=5|replicas",
-        "nodes.min=2|nodes.min",
-        "nodes.min=5,nodes.max=4|nodes.max is 4",
-        "nodes.replaceAfter=8d|nodes.replaceAfter must be at most 7d",
-        "nodes.config.storage.dir=/tmp|nodes.config.storage.dir",
-        "storage.size=20GB|storage.size",
-        "buckets.carts.type=list|buckets.carts.type",
-        "users.anonymous.admin=true|users.anonymous",
-        "restore.snapshot=monday|need snapshots.store",
-        "redis.enabled=true|redis.tlsSecret",
-        "outside.enabled=true|outside.names",
-    })
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "image.repository=|image.repository is required",
+                "zones=null|zones",
+                "zones={a,A}|zones must differ",
+                "zones={a,b,c,d}|nodes.min is 3, but each of the 4 zones",
+                "replicas=5|replicas",
+                "nodes.min=2|nodes.min",
+                "nodes.min=5,nodes.max=4|nodes.max is 4",
+                "nodes.replaceAfter=8d|nodes.replaceAfter must be at most 7d",
+                "nodes.config.storage.dir=/tmp|nodes.config.storage.dir",
+                "storage.size=20GB|storage.size",
+                "buckets.carts.type=list|buckets.carts.type",
+                "users.anonymous.admin=true|users.anonymous",
+                "restore.snapshot=monday|need snapshots.store",
+                "redis.enabled=true|redis.tlsSecret",
+                "outside.enabled=true|outside.names",
+            })
     void aWrongValueIsRefusedByName(String values, String pattern) throws Exception {
         Ended ended = shell(TEMPLATE + " --set '" + values + "'");
 
@@ -82,7 +87,8 @@ final class ManifestsIT {
 
     @Test
     void withoutClusterWideRightsAllObjectsAreInTheNamespace() throws Exception {
-        assertThat(chart(SWITCHES + ",clusterWide.admissionPolicy=false,clusterWide.readNodes=false").all())
+        assertThat(chart(SWITCHES + ",clusterWide.admissionPolicy=false,clusterWide.readNodes=false")
+                        .all())
                 .extracting(object -> String.valueOf(Manifests.at(object, "metadata/namespace")))
                 .containsOnly("\"shop\"");
     }
@@ -90,16 +96,21 @@ final class ManifestsIT {
     @Test
     void valuesThatNoNodeReadsRestartOnlyTheController() throws Exception {
         Manifests before = chart("nodes.min=3");
-        Manifests after = chart("nodes.min=7,storage.enlargeTo=1Ti,users.shop.admin=true,buckets.carts.w=3,redis.enabled=true,redis.insecure=true");
+        Manifests after = chart(
+                "nodes.min=7,storage.enlargeTo=1Ti,users.shop.admin=true,buckets.carts.w=3,redis.enabled=true,redis.insecure=true");
 
-        assertThat(after.object("StatefulSet", "db-quorate-a").get("spec")).isEqualTo(before.object("StatefulSet", "db-quorate-a").get("spec"));
+        assertThat(after.object("StatefulSet", "db-quorate-a").get("spec"))
+                .isEqualTo(before.object("StatefulSet", "db-quorate-a").get("spec"));
         assertThat(after.object("Deployment", "db-quorate-controller").get("spec"))
-                .isNotEqualTo(before.object("Deployment", "db-quorate-controller").get("spec"));
+                .isNotEqualTo(
+                        before.object("Deployment", "db-quorate-controller").get("spec"));
     }
 
     @Test
     void theAlertsAreValidAndLookOnlyAtTheirRelease() throws Exception {
-        JsonElement rules = chart("monitoring.enabled=true").object("PrometheusRule", "db-quorate").get("spec");
+        JsonElement rules = chart("monitoring.enabled=true")
+                .object("PrometheusRule", "db-quorate")
+                .get("spec");
         Files.writeString(folder.resolve("rules.json"), rules.toString());
 
         assertThat(Manifests.at(rules, "groups/0/rules").getAsJsonArray())
@@ -139,5 +150,4 @@ final class ManifestsIT {
                         "secret tls "
                                 + Manifests.at(pod, sources + "1/secret/name").getAsString() + " ");
     }
-
 }

@@ -88,7 +88,8 @@ final class Explanation {
         }
         if (decision.needs().areByRack() && !demand.known().isEmpty()) {
             sentences.add("Each rack holds all data, and is sized by its own load: "
-                    + String.join(", ", decision.racks().stream().map(this::needOf).toList()) + ".");
+                    + String.join(
+                            ", ", decision.racks().stream().map(this::needOf).toList()) + ".");
         }
         return String.join(" ", sentences);
     }

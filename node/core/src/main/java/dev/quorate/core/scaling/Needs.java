@@ -1,9 +1,9 @@
 package dev.quorate.core.scaling;
 
 import dev.quorate.core.peer.Work;
+import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
-import dev.quorate.core.ring.Member;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +67,10 @@ final class Needs {
 
     int total(ToIntFunction<Demand> nodes) {
         return areByRack()
-                ? racks.values().stream().map(RackDemand::demand).mapToInt(nodes).sum()
+                ? racks.values().stream()
+                        .map(RackDemand::demand)
+                        .mapToInt(nodes)
+                        .sum()
                 : nodes.applyAsInt(whole);
     }
 

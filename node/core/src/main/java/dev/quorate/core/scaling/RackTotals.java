@@ -78,7 +78,10 @@ final class RackTotals {
     @Nullable
     Hold shrinkTo(int nodes) {
         for (int spare = wanted() - nodes; spare > 0; spare--) {
-            Rack largest = racks.stream().max(Comparator.comparing((Rack rack) -> needs.areByRack() && rack.wanted > 1).thenComparing(bySurplus(ScalingDecision::peak))).orElseThrow();
+            Rack largest = racks.stream()
+                    .max(Comparator.comparing((Rack rack) -> needs.areByRack() && rack.wanted > 1)
+                            .thenComparing(bySurplus(ScalingDecision::peak)))
+                    .orElseThrow();
             Hold hold = objectionToRemoval(largest);
             if (hold != null) {
                 return hold;
@@ -90,7 +93,8 @@ final class RackTotals {
 
     private Comparator<Rack> bySurplus(ToLongFunction<Work> rate) {
         return needs.areByRack()
-                ? Comparator.<Rack>comparingInt(rack -> rack.wanted - needs.ofRack(rack.datacenter, rack.name, rate)).thenComparing(bySize())
+                ? Comparator.<Rack>comparingInt(rack -> rack.wanted - needs.ofRack(rack.datacenter, rack.name, rate))
+                        .thenComparing(bySize())
                 : bySize();
     }
 

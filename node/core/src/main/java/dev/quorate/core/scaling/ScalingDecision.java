@@ -6,7 +6,6 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ScalingSettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToLongFunction;
 
 /**
  * How many nodes a cluster should have, as a pure function of the ring, the announcements and the time. It has no memory: the waiting times are in what

@@ -220,7 +220,10 @@ final class ScalingDecisionTest {
                 .endsWith("dc/a has 3 and needs 1, dc/b has 1 and needs 1, dc/c has 1 and needs 2.");
 
         change(edit -> edit.scaling(settings(5, 1000, 0)));
-        assertThat(decision().racks()).as("at the limit, a spare node makes room").extracting(RackTotal::wanted).containsExactly(2, 1, 1);
+        assertThat(decision().racks())
+                .as("at the limit, a spare node makes room")
+                .extracting(RackTotal::wanted)
+                .containsExactly(2, 1, 1);
     }
 
     @Test
