@@ -233,8 +233,8 @@ def larger_volumes(site: Chart) -> str:
     """The claims grow while their pods run."""
     site.serve()
     pods = site.nodes()
-    site.space.expect_refusal(site.helm("upgrade", {"storage.size": "30Gi"}), "storage.enlargeTo")
-    site.upgrade({"storage.enlargeTo": "30Gi"})
+    site.space.expect_refusal(site.helm("upgrade", {"volumes.size": "30Gi"}), "volumes.enlargeTo")
+    site.upgrade({"volumes.enlargeTo": "30Gi"})
     claims = site.space.objects("persistentvolumeclaims")
     sizes = {claims[f"data-{pod.name}"]["spec"]["resources"]["requests"]["storage"] for pod in pods}
     expect(sizes == {"30Gi"}, f"the claims ask for {sizes}")

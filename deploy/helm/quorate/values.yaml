@@ -43,7 +43,7 @@ autoscaling:
   joinAfter: 2m
   leaveAfter: 1h
 
-storage:
+volumes:
   # Kubernetes fixes these two at installation. An empty class is the default one.
   size: 20Gi
   class: ""

@@ -82,8 +82,8 @@
   "settings": {{ include "quorate.options" $settings }},
   "buckets": {{ include "quorate.buckets" . }},
   "users": {{ include "quorate.users" . }},
-  "claimSize": {{ toJson .Values.storage.enlargeTo }},
+  "claimSize": {{ toJson .Values.volumes.enlargeTo }},
   "readsNodes": {{ .Values.clusterWide.readNodes }},
-  "localDrivers": {{ toJson .Values.storage.localDrivers }}
+  "localDrivers": {{ toJson .Values.volumes.localDrivers }}
 }
 {{- end }}

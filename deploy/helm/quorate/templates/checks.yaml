@@ -65,10 +65,10 @@
   {{- fail "outside.enabled needs outside.names, or clients would refuse the nodes' certificates" }}
 {{- end }}
 
-{{- $fixed := dict "zones" (.Values.zones | toStrings | sortAlpha | join ",") "storage.size" .Values.storage.size "storage.class" .Values.storage.class }}
+{{- $fixed := dict "zones" (.Values.zones | toStrings | sortAlpha | join ",") "volumes.size" .Values.volumes.size "volumes.class" .Values.volumes.class }}
 {{- range $key, $was := (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-fixed")).data }}
   {{- if ne $was (get $fixed $key) }}
-    {{- $remedy := eq $key "storage.size" | ternary "set storage.enlargeTo for larger volumes" "restore a snapshot into another release to change it" }}
+    {{- $remedy := eq $key "volumes.size" | ternary "set volumes.enlargeTo for larger volumes" "restore a snapshot into another release to change it" }}
     {{- fail (printf "%s is fixed at '%s' since the installation: %s" $key $was $remedy) }}
   {{- end }}
 {{- end }}

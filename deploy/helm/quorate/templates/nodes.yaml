@@ -152,9 +152,9 @@ spec:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with $.Values.storage.class }}
+        {{- with $.Values.volumes.class }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
-          requests: {storage: {{ $.Values.storage.size }}}
+          requests: {storage: {{ $.Values.volumes.size }}}
 {{- end }}

@@ -63,7 +63,7 @@ final class ManifestsIT {
                 "nodes.min=5,nodes.max=4|nodes.max is 4",
                 "nodes.replaceAfter=8d|nodes.replaceAfter must be at most 7d",
                 "nodes.config.storage.dir=/tmp|nodes.config.storage.dir",
-                "storage.size=20GB|storage.size",
+                "volumes.size=20GB|volumes.size",
                 "buckets.carts.type=list|buckets.carts.type",
                 "users.anonymous.admin=true|users.anonymous",
                 "restore.snapshot=monday|need snapshots.store",
@@ -97,7 +97,7 @@ final class ManifestsIT {
     void valuesThatNoNodeReadsRestartOnlyTheController() throws Exception {
         Manifests before = chart("nodes.min=3");
         Manifests after = chart(
-                "nodes.min=7,storage.enlargeTo=1Ti,users.shop.admin=true,buckets.carts.w=3,redis.enabled=true,redis.insecure=true");
+                "nodes.min=7,volumes.enlargeTo=1Ti,users.shop.admin=true,buckets.carts.w=3,redis.enabled=true,redis.insecure=true");
 
         assertThat(after.object("StatefulSet", "db-quorate-a").get("spec"))
                 .isEqualTo(before.object("StatefulSet", "db-quorate-a").get("spec"));
