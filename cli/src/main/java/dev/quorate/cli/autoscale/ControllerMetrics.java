@@ -9,6 +9,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** The numbers of one controller, for Prometheus. The controller writes them, and the threads of the HTTP server read them. */
 final class ControllerMetrics {
@@ -60,6 +61,14 @@ final class ControllerMetrics {
     private static String metric(String name, String type, String help, AtomicLong value) {
         String full = "quorate_" + name;
         return "# HELP " + full + " " + help + "\n# TYPE " + full + " " + type + "\n" + full + " " + value + "\n";
+    }
+
+    static void addReadiness(HttpServer server, BooleanSupplier isReady) {
+        server.createContext("/readyz", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(isReady.getAsBoolean() ? 200 : 503, -1);
+            }
+        });
     }
 
     /** Serves {@code /metrics} until the server is stopped. */
