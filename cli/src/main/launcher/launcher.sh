@@ -299,7 +299,7 @@ choose_archive_option() {
         -Xshare:* | -XX:Shared* | -XX:DumpLoadedClassList=* | -XX:*Archive* | -XX:AOTCache* | -XX:AOTConfiguration=* | -XX:AOTMode=[cr]* | @* | -XX:Flags=* | -XX:VMOptionsFile=*)
             archive_option= ;;
         # With these it refuses the cache, and then does without the archive of the JDK's own classes too.
-        -XX:+UseZGC | -XX:-UseCompressedOops | -XX:-UseCompactObjectHeaders | -javaagent:* | -agentlib:jdwp*)
+        -XX:+UseZGC | -XX:-UseCompressedOops | -XX:+UseCompactObjectHeaders | -javaagent:* | -agentlib:jdwp*)
             archive_option= ;;
         esac
     done
@@ -400,8 +400,10 @@ record() {
     if has_aot_cache; then
         # The log says why an attempt has failed.
         flags="$flags -Xlog:aot*=error:stderr"
+        # Adapters are machine code for this processor, and would crash the JVM where an image runs on one with fewer instructions (JDK-8388703).
+        flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
         "$java" $flags -XX:AOTMode=record -XX:AOTConfiguration="$sample/profiles" -cp "$classpath" "$recording" "$sample" profiles || return 1
-        # With the same options, since a cache fits only one set of opened modules and one size of object headers.
+        # With the same options, since a cache fits only one set of opened modules.
         "$java" $flags -XX:AOTMode=create -XX:AOTConfiguration="$sample/profiles" -XX:AOTCache="$2" -cp "$classpath" || return 1
     else
         # With -XX:ArchiveClassesAtExit, Java 17 would leave out the classes of old compilers, such as picocli's.
@@ -466,8 +468,6 @@ kvnode_flags() {
         done <"$options"
     fi
     version_flags
-    # A header has 8 bytes in place of 12, and most objects of a node are small.
-    [ "$java_version" -lt 25 ] || flags="$flags -XX:+UseCompactObjectHeaders"
     modest_compilers
     # A node runs well over a thousand hot methods, none of which dominates. Copying fewer of them into their callers shortens its slow start.
     # Of two values for InlineSmallCode, the JVM takes the last.

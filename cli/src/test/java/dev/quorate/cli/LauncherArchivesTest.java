@@ -78,7 +78,8 @@ class LauncherArchivesTest extends LauncherChecks {
         assertThat(run(command).output())
                 .startsWith("-XX:AOTCache=" + state + "/kvctl-25.0.3.aot\n")
                 .doesNotContain("SharedArchiveFile");
-        assertThat(state.resolve("kvnode-25.0.3.aot")).content().contains("-XX:+UseCompactObjectHeaders");
+        assertThat(state.resolve("kvctl-25.0.3.aot")).content().contains("-XX:-AOTAdapterCaching");
+        assertThat(state.resolve("kvnode-25.0.3.aot")).content().contains("-XX:FreqInlineSize", "-XX:-AOTAdapterCaching");
         assertThat(state.resolve("kvnode-25.0.3.log")).content().contains("-XX:AOTMode=record", "\nprofiles\n");
     }
 
@@ -104,7 +105,7 @@ class LauncherArchivesTest extends LauncherChecks {
         "25, KVNODE_OPTS, -XX:+UseG1GC -Xmx4g, -XX:AOTCache=file",
         "25, KVNODE_OPTS, -XX:AOTMode=on, -XX:AOTCache=file",
         "25, KVNODE_OPTS, -XX:+UseZGC, ''",
-        "25, KVNODE_OPTS, -XX:-UseCompactObjectHeaders, ''",
+        "25, KVNODE_OPTS, -XX:+UseCompactObjectHeaders, ''",
         "25, KVNODE_OPTS, -Xshare:off, ''",
         "25, KVNODE_OPTS, -XX:SharedArchiveFile=own.jsa, ''",
         "25, KVNODE_OPTS, -XX:AOTCacheOutput=own.aot, ''",

@@ -266,8 +266,12 @@ class LauncherTest extends LauncherChecks {
                                 System.getProperty("java.home"),
                                 Files.writeString(folder.resolve("classpath"), System.getProperty("java.class.path")),
                                 InvokingMain.class.getName()));
+        // As in BusyBox, which refuses wider lines.
+        Path fold = Files.writeString(
+                folder.resolve("jdk/bin/fold"), "#!/bin/sh\n[ \"$2\" -le 10000 ] && PATH=${PATH#*:} && exec fold \"$@\"\n");
+        assertThat(fold.toFile().setExecutable(true)).isTrue();
         List<String> variables = new ArrayList<>(List.of(
-                "PATH=" + System.getenv("PATH"),
+                "PATH=" + fold.getParent() + ":" + System.getenv("PATH"),
                 "JAVA_HOME=" + folder.resolve("jdk"),
                 "KVCTL_BUILD=never",
                 "LC_ALL=C",
@@ -296,13 +300,13 @@ class LauncherTest extends LauncherChecks {
                 .contains("-cp\n" + lib + "/quorate-benchmarks-1.jar:" + lib + "/quorate-cli-1.jar\n");
     }
 
-    @ParameterizedTest
-    @CsvSource({"24, false", "25, true"})
-    void nodesHaveCompactHeadersFromJava25On(int java, boolean compact) throws Exception {
-        Result result = launcher(ROOT, Map.of(), "java_version=" + java + "; kvnode_flags run; echo $flags");
+    /** With them, some releases of Java 25 copy arrays wrongly (JDK-8380060). */
+    @Test
+    void nodesHaveNoCompactHeaders() throws Exception {
+        Result result = launcher(ROOT, Map.of(), "java_version=25; kvnode_flags run; echo $flags");
 
         assertThat(result.exitCode()).isZero();
-        assertThat(result.output().contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compact);
+        assertThat(result.output()).contains("-Xmx").doesNotContain("-XX:+UseCompactObjectHeaders");
     }
 
     @ParameterizedTest
