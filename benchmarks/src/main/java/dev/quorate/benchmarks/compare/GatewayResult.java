@@ -45,8 +45,8 @@ final class GatewayResult {
 
     String table() {
         StringBuilder text =
-                new StringBuilder("|Case|op/s|p99, ms|Servers' CPU, us/op|Failed|Compared with|Ratio|Aim|\n");
-        text.append("|---|---|---|---|---|---|---|---|\n");
+                new StringBuilder("|Case|op/s|p99, ms|Servers' CPU, us/op|Failed|Compared with|Ratio|\n");
+        text.append("|---|---|---|---|---|---|---|\n");
         turns.forEach((each, own) -> text.append(format(
                 "|%s|%.0f|%.1f|%.1f|%d|%s|\n",
                 each.title,
@@ -54,13 +54,8 @@ final class GatewayResult {
                 Spread.median(own, Measurement::p99Micros) / 1000,
                 Spread.median(own, Measurement::serverCpuMicros),
                 failed(each),
-                each.base == null ? "||" : verdict(each, each.base))));
+                each.base == null ? "|" : each.base.title + "|" + ratio(each, each.base).text())));
         return text.toString();
-    }
-
-    private String verdict(Case each, Case base) {
-        return format(
-                "%s|%s|%.2f, %s", base.title, ratio(each, base).text(), each.aim, isMet(each, base) ? "met" : "missed");
     }
 
     JsonArray json() {

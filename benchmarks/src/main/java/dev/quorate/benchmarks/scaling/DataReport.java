@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** Collects the figures of {@code bench join --only data}, and compares them with their aims. It announces each at once, because a run is long. */
+/** Collects the figures of {@code bench join --only data}, and their ratios. It announces each at once, because a run is long. */
 final class DataReport {
     private static final double P99_AIM = 2;
 
@@ -39,12 +39,8 @@ final class DataReport {
         }
     }
 
-    /** A ratio that should not exceed its limit. */
-    record Aim(String title, double ratio, double limit) {
-        String verdict() {
-            return ratio <= limit ? "met" : "missed";
-        }
-    }
+    /** A ratio, with the limit that the design planned for. Only the JSON has that limit, since it says nothing about a user's machine. */
+    record Aim(String title, double ratio, double limit) {}
 
     /** @param judged false for a figure that only explains another one */
     private record Impact(String step, LoadWindow before, LoadWindow during, boolean judged) {
@@ -121,7 +117,7 @@ final class DataReport {
         aims().stream()
                 .filter(aim -> !known.contains(aim))
                 .forEach(aim -> say(
-                        format("%s: %.2f, aim %s, %s", aim.title, aim.ratio, Text.decimal(aim.limit), aim.verdict())));
+                        format("%s: %.2f", aim.title, aim.ratio)));
     }
 
     /** Notes a step that has not done its work. The run goes on, since the other figures are still of use. */
@@ -202,9 +198,9 @@ final class DataReport {
                     .append(impactTable());
         }
         if (!aims().isEmpty()) {
-            Table table = new Table("RATIO", "MEASURED", "AIM", "RESULT");
+            Table table = new Table("RATIO", "MEASURED");
             aims().forEach(aim ->
-                    table.row(aim.title, format("%.2f", aim.ratio), Text.decimal(aim.limit), aim.verdict()));
+                    table.row(aim.title, format("%.2f", aim.ratio)));
             text.append('\n').append(table);
         }
         if (!isSound()) {

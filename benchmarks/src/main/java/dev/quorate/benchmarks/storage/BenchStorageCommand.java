@@ -21,12 +21,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "storage",
         description =
-                "Count the bytes, files and blocks that a node's storage needs, and compare them with their targets.",
+                "Count the bytes, files and blocks that a node's storage needs.",
         footer = {
             "",
             "Each trial starts a node and writes random values. Those with small memory tables give little data the shape of much:"
                     + " 'deep' has that of 1 TiB. Written bytes include the log and the answers to the client. Space is disk for each byte of keys and values, without the"
-                    + " log and the spare file. Needs Linux and 10 GB of disk. Exits with 1 if a target is missed at full size.",
+                    + " log and the spare file. Needs Linux and 10 GB of disk. At full size, it exits with 1 if a count is above its bound, which -o json shows.",
             "",
             "Examples:",
             "  kvctl bench storage",
@@ -102,10 +102,12 @@ public final class BenchStorageCommand extends OwnNodesCommand {
                         .column("Data", "%s", Cost::data)
                         .column("Figure", "%s", Cost::name)
                         .column("Measured", "%s", cost -> number(cost.value))
-                        .column("Target", "%s", cost -> number(cost.target))
-                        .column("Met", "%s", cost -> cost.isMet() ? "yes" : "no")
                         .of(costs));
-        return percent < 100 || costs.stream().allMatch(Cost::isMet) ? ExitCode.OK : ExitCode.FAILURE;
+        List<Cost> excessive = costs.stream().filter(cost -> percent == 100 && !cost.isMet()).toList();
+        excessive.forEach(cost -> say(format(
+                "%s, %s: %s is above the bound of %s, so the exit code is 1",
+                cost.data(), cost.name(), number(cost.value), number(cost.target))));
+        return excessive.isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
     }
 
     private static String number(double value) {

@@ -18,7 +18,7 @@ class GatewayResultTest {
     }
 
     @Test
-    void anAimIsMetByTheRatioToItsBaseAndOnlyWithoutFailures() {
+    void theTableHasRatiosAndOnlyTheJsonJudgesThem() {
         add(Case.SDK_GET, 1000, Map.of());
         add(Case.GET, 600, Map.of());
         add(Case.SDK_PUT, 1000, Map.of());
@@ -27,9 +27,9 @@ class GatewayResultTest {
         add(Case.FOUR_GATEWAYS, 900, Map.of("JedisDataException", 1L));
 
         assertThat(result.table())
-                .contains("|0|Java SDK, get|0.600 +- 0.000|0.50, met|")
-                .contains("|0|Java SDK, put|0.300 +- 0.000|0.40, missed|")
-                .contains("|1|INCR of one key, one gateway|0.900 +- 0.000|0.25, missed|");
+                .contains("|0|Java SDK, get|0.600 +- 0.000|\n")
+                .contains("|0|Java SDK, put|0.300 +- 0.000|\n")
+                .contains("|1|INCR of one key, one gateway|0.900 +- 0.000|\n");
         assertThat(result.json().toString()).containsOnlyOnce("\"met\":true");
     }
 }

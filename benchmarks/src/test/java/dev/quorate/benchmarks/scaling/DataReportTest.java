@@ -29,12 +29,12 @@ class DataReportTest {
         report.add(Row.JOIN, new StepCost(500, 100, 17_500, 0, 0));
 
         assertThat(report.aims())
-                .extracting(Aim::ratio, Aim::limit, Aim::verdict)
+                .extracting(Aim::ratio, Aim::limit)
                 .containsExactly(
-                        tuple(2.0, 2.0, "met"),
-                        tuple(2.5, 2.0, "missed"),
-                        tuple(1.75, 1.5, "missed"),
-                        tuple(0.25, 0.5, "met"));
+                        tuple(2.0, 2.0),
+                        tuple(2.5, 2.0),
+                        tuple(1.75, 1.5),
+                        tuple(0.25, 0.5));
     }
 
     @Test
@@ -49,9 +49,9 @@ class DataReportTest {
         report.add(Row.COPY, took(1));
 
         assertThat(said)
-                .filteredOn(line -> line.contains("aim"))
-                .containsExactly("time of a repair, to a refill: 0.75, aim 0.5, missed");
-        assertThat(report.text()).containsPattern("refill +1,000 +4.00 s +250 +20.00 us +5.00 us +150 B");
+                .filteredOn(line -> line.contains(", to "))
+                .containsExactly("time of a repair, to a refill: 0.75");
+        assertThat(report.text()).containsPattern("refill +1,000 +4.00 s +250 +20.00 us +5.00 us +150 B").containsPattern("to a refill +0.75\n");
     }
 
     @Test
@@ -61,7 +61,7 @@ class DataReportTest {
 
         assertThat(report.aims()).singleElement().satisfies(aim -> {
             assertThat(aim.ratio()).isCloseTo(3, within(0.01));
-            assertThat(aim.verdict()).isEqualTo("missed");
+            assertThat(aim.limit()).isEqualTo(2);
         });
         assertThat(report.text()).contains("refill, cold process");
         assertThat(report.isSound()).isTrue();

@@ -32,9 +32,9 @@ class SuiteResultTest {
         result.add(reads, measurement(900, 100), measurement(1000, 100));
         assertThat(result.markdown())
                 .contains("| one node, unary, GET, 100 B, 64 in flight | 400 (50-450) | 0.80 (0.50-0.90) | 100 | 100 |")
-                .contains("| GET, unary / echo | 0.80 | 0.95 | 1.1 |")
-                .contains("| start to ready, one node, s | 0.90 | 1.0 | 0.7 |")
-                .contains("| resident memory, three nodes idle / loaded, GB | 0.40 / 1.00 | 0.5 / 1.0 | 0.3 / 0.8 |")
+                .contains("One node was ready 0.90 s after its start.")
+                .doesNotContain("must", "goal")
+                .contains("| idle | 0.40 | 0.05 |", "| loaded with values of 100 B | 1.00 | 0.20 |")
                 .contains("| loaded with values of 1024 B | 2.00 | 0.90 |");
         assertThat(result.json()
                         .getAsJsonArray("cases")

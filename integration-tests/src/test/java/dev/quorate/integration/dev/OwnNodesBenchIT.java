@@ -157,12 +157,12 @@ final class OwnNodesBenchIT {
             named = "redis.full",
             matches = "true",
             disabledReason = "it starts four gateways; set -Dredis.full=true")
-    void compareMeasuresEveryAimOfTheGateway() throws Exception {
+    void compareMeasuresEveryRatioOfTheGateway() throws Exception {
         String report = compare(
                 "--gateway --key-count 200 --in-flight 8 --rounds 2 --warm-up 7s --duration 300ms --timeout 30s");
         System.out.println(report);
 
-        assertThat(report.lines().filter(line -> line.matches(".*, (met|missed)\\|")))
+        assertThat(report.lines().filter(line -> line.matches(".*\\|[0-9.]+ \\+- [0-9.]+\\|")))
                 .hasSize(4);
         assertThat(report.lines().filter(line -> line.matches("\\|[^|]+\\|[1-9][0-9]*\\|.*")))
                 .hasSize(7);
@@ -175,11 +175,11 @@ final class OwnNodesBenchIT {
             named = "backup.full",
             matches = "true",
             disabledReason = "it starts more than a dozen nodes; set -Dbackup.full=true")
-    void joinMeasuresEveryAimOfMovingData() throws Exception {
+    void joinMeasuresEveryRatioOfMovingData() throws Exception {
         String report = bench("join --only=data --key-count=20000 --warm-up=1s --duration=4s --timeout=60s");
         System.out.println(report);
 
-        assertThat(report.lines().filter(line -> line.matches(".* (met|missed)")))
+        assertThat(report.lines().filter(line -> line.matches(".*, to [a-z ]+  [0-9.]+")))
                 .hasSize(8);
         assertThat(folder.resolve(".quorate/join")).doesNotExist();
     }
