@@ -210,6 +210,27 @@ final class ImportCommandsTest {
     }
 
     @Test
+    void formulasStayExactWithAWarningUnlessTheyAreEscaped() {
+        node.store("default", "@a", "=1+1");
+        node.store("default", "b", "-2+3");
+        node.store("default", "c", "\t+A1");
+        node.store("default", "number", "-2.5e3");
+        node.store("default", "text", "a=b");
+        for (String format : List.of("csv", "tsv")) {
+            Run exact = kvctl("", "export --format " + format);
+            assertThat(exact.exitCode()).isZero();
+            assertThat(exact.err()).contains("has 4 cells", "--escape-formulas");
+            assertThat(kvctl(exact.out(), "import --format " + format).out()).isEqualTo("0 rows imported, 5 already there\n");
+
+            Run escaped = kvctl("", "export --escape-formulas --format " + format);
+            assertThat(escaped.out()).contains("'@a", "'=1+1", "'-2+3", "'\t+A1").doesNotContain("'-2.5e3", "'a=b");
+            assertThat(escaped.err()).doesNotContain("warning");
+        }
+        assertThat(kvctl("", "export").err()).doesNotContain("warning");
+        assertThat(kvctl("", "export --escape-formulas").err()).contains("needs the format csv or tsv");
+    }
+
+    @Test
     void anExportThatFailsLeavesNoFile() {
         List.of("a", "b", "c").forEach(key -> node.store("default", key, "1"));
         node.pagesLeft = 1;

@@ -88,6 +88,12 @@ public final class ExportCommand extends KvctlCommand {
     @Option(names = "--gzip", description = "Compress the output. Default: if FILE ends with .gz.")
     private boolean gzip;
 
+    @Option(
+            names = "--escape-formulas",
+            description = "In CSV and TSV, put an apostrophe before each key or value that a spreadsheet may run as a formula,"
+                    + " such as =1+1. An import does not remove it.")
+    private boolean escapeFormulas;
+
     @Mixin
     private BulkOptions bulk;
 
@@ -98,6 +104,7 @@ public final class ExportCommand extends KvctlCommand {
         CommandFailure.require(!(allBuckets && bucket != null), "--bucket and --all-buckets exclude each other");
         CommandFailure.require(format != Format.dynamodb, "an export has the format jsonl, csv or tsv");
         CommandFailure.require(!allBuckets || format() == Format.jsonl, "--all-buckets needs the format jsonl");
+        CommandFailure.require(!escapeFormulas || format() != Format.jsonl, "--escape-formulas needs the format csv or tsv");
         partition.refuseWith("--prefix", !prefix.isEmpty());
         partition.refuseWith("--all-buckets", allBuckets);
         Pace pace = bulk.pace();
@@ -150,7 +157,8 @@ public final class ExportCommand extends KvctlCommand {
                 ? new GZIPOutputStream(target, BUFFER_BYTES)
                 : target;
         Writer text = new BufferedWriter(new OutputStreamWriter(bytes, UTF_8), BUFFER_BYTES);
-        ExportFormat rows = new ExportFormat(format(), text);
+        Formulas formulas = new Formulas(escapeFormulas);
+        ExportFormat rows = new ExportFormat(format(), text, formulas);
         try (RotatingConnection cluster =
                 new RotatingConnection(endpoints, options().timeout(), pace)) {
             Progress.during(terminal(), () -> line() + pace.remark(), () -> {
@@ -171,6 +179,7 @@ public final class ExportCommand extends KvctlCommand {
         if (bytes instanceof GZIPOutputStream compressed) {
             compressed.finish();
         }
+        formulas.warning().ifPresent(this::say);
     }
 
     private Topology topology(List<Endpoint> endpoints) {

@@ -19,14 +19,16 @@ import java.util.List;
 import org.apache.commons.csv.CSVFormat;
 import org.jspecify.annotations.Nullable;
 
-/** Writes keys so that an import reads them back unchanged. Equal data gives equal rows: they have no versions, and their values are sorted. */
+/** Writes keys so that an import reads them back unchanged, unless formulas are escaped. Equal data gives equal rows: they have no versions, and their values are sorted. */
 final class ExportFormat {
     private final Writer out;
+    private final Formulas formulas;
     /** Null for JSON Lines. */
     private final @Nullable CSVFormat table;
 
-    ExportFormat(Format format, Writer out) throws IOException {
+    ExportFormat(Format format, Writer out, Formulas formulas) throws IOException {
         this.out = out;
+        this.formulas = formulas;
         table = format == Format.jsonl
                 ? null
                 : CSVFormat.RFC4180
@@ -60,7 +62,7 @@ final class ExportFormat {
                     + "; use --format jsonl";
         }
         table.printRecord(
-                out, entry.getKey().toStringUtf8(), values.get(0).getValue().toStringUtf8(), expiry(values.get(0)));
+                out, formulas.cell(entry.getKey().toStringUtf8()), formulas.cell(values.get(0).getValue().toStringUtf8()), expiry(values.get(0)));
         return null;
     }
 
