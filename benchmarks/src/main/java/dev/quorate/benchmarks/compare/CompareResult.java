@@ -1,5 +1,8 @@
 package dev.quorate.benchmarks.compare;
 
+import dev.quorate.cli.terminal.CommandFailure;
+import java.util.Locale;
+import java.util.ArrayList;
 import static dev.quorate.benchmarks.compare.StoreFigures.field;
 import static dev.quorate.benchmarks.compare.StoreFigures.objects;
 import static dev.quorate.benchmarks.report.Text.format;
@@ -47,6 +50,17 @@ record CompareResult(
 
     List<StoreFigures> peers() {
         return stores.subList(1, stores.size());
+    }
+
+    /** @param products in lower case. The name of a store begins with its product */
+    CompareResult withPeers(List<String> products) {
+        List<StoreFigures> chosen = new ArrayList<>(List.of(quorate()));
+        peers().stream()
+                .filter(peer -> products.stream().anyMatch(peer.name().toLowerCase(Locale.ROOT)::startsWith))
+                .forEach(chosen::add);
+        CommandFailure.require(chosen.size() > 1, "--peers names none of the stores of this run: "
+                + peers().stream().map(StoreFigures::name).collect(Collectors.joining("; ")));
+        return new CompareResult(chosen, keys, inFlight, processors, shape, atRate);
     }
 
     List<String> workloads() {

@@ -117,6 +117,14 @@ class CompareTest {
     }
 
     @Test
+    void aSavedRunCanBeShownWithSomeOfItsPeers() {
+        CompareResult all = result(OURS, store("Cold 5.0", 10, 1, 1, 1, 1, 1, 1), THEIRS);
+
+        assertThat(all.withPeers(List.of("other")).stores()).containsExactly(OURS, THEIRS);
+        assertThatThrownBy(() -> all.withPeers(List.of("etcd"))).hasMessageContaining("Cold 5.0; Other");
+    }
+
+    @Test
     void storesWithOtherTurnsAreNotCompared() {
         assertThatThrownBy(() -> result(OURS, store("Short", 10, 1, 1, 1))).hasMessageContaining("the same turns");
     }
