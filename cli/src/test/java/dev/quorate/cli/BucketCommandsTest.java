@@ -87,7 +87,7 @@ class BucketCommandsTest {
         "create b --local, 1, needs cluster level 6",
         "create b --n 0, 2, --n must be at least 1",
         "create b --ttl never, 2, write --ttl none",
-        "create b --longest-life 10ms, 2, --longest-life must be whole seconds",
+        "create b --max-ttl 10ms, 2, --max-ttl must be whole seconds",
         "set carts, 2, no setting is named",
         "set nowhere --w 3, 4, there is no bucket nowhere",
         "drop default --yes, 2, cannot be dropped",

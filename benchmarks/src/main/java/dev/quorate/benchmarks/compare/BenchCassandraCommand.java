@@ -38,11 +38,11 @@ import picocli.CommandLine.Option;
             "Half reads and half writes of 100 B, 64 in flight. Cassandra has its defaults, so it answers before its log is synced;"
                     + " Quorate does not. Both run without TLS. Cassandra is paused during Quorate's turns. It needs Linux, Java 17 and 10 GB of memory.",
             "",
-            "With --groups, each operation reads the newest 20 values of a partition that has 100.",
+            "With --partitions, each operation reads the newest 20 values of a partition that has 100.",
             "",
             "Start it in a checkout, with the script that fetches Cassandra:",
             "  benchmarks/cassandra/compare",
-            "  benchmarks/cassandra/compare --groups 1000"
+            "  benchmarks/cassandra/compare --partitions 1000"
         })
 public final class BenchCassandraCommand extends OwnNodesCommand {
     private static final long KEYS = 100_000;
@@ -73,7 +73,7 @@ public final class BenchCassandraCommand extends OwnNodesCommand {
     private String cassandraHeap = "2g";
 
     @Option(
-            names = "--groups",
+            names = {"--partitions", "--groups"},
             paramLabel = "NUMBER",
             description = "Compare queries in so many partitions, instead of single keys.")
     private @Nullable Long groups;
@@ -82,7 +82,7 @@ public final class BenchCassandraCommand extends OwnNodesCommand {
     protected ExitCode run() throws Exception {
         require(rounds >= 1, "--rounds must be at least 1");
         if (groups != null) {
-            requireGroups("--groups", 1, groups);
+            requireGroups("--partitions", 1, groups);
         }
         Path folder = directory("cassandra");
         try (CassandraCluster cassandra = new CassandraCluster(

@@ -48,12 +48,12 @@ import picocli.CommandLine.Option;
         description = "Compare the throughput of the bucket types on three nodes, and that of etcd.",
         footer = {
             "",
-            "With --group-keys, it measures a bucket with a separator instead. It compares gets and overwrites with those of an ordinary bucket, a query for"
+            "With --partition-size, it measures a bucket with a separator instead. It compares gets and overwrites with those of an ordinary bucket, a query for"
                     + " the newest 20 of 100 keys with a set and gets, and that query in one large partition with the same in a small one.",
             "",
             "Examples:",
             "  kvctl bench types --etcd etcd",
-            "  kvctl bench types --group-keys 1000000"
+            "  kvctl bench types --partition-size 1000000"
         })
 public final class BenchTypesCommand extends OwnNodesCommand {
     private static final int NODES = 3;
@@ -67,7 +67,7 @@ public final class BenchTypesCommand extends OwnNodesCommand {
     private long keys = 20_000;
 
     @Option(
-            names = "--group-keys",
+            names = {"--partition-size", "--group-keys"},
             paramLabel = "NUMBER",
             description = "Measure partitions and queries, with so many keys in the large partition.")
     private @Nullable Long groupKeys;
@@ -122,8 +122,8 @@ public final class BenchTypesCommand extends OwnNodesCommand {
     }
 
     private ExitCode measureGroups(long keysOfLargeGroup) throws IOException, InterruptedException {
-        require(etcdProgram == null, "--group-keys cannot be combined with --etcd");
-        requireGroups("--group-keys", KeyGroups.NEWEST, keysOfLargeGroup);
+        require(etcdProgram == null, "--partition-size cannot be combined with --etcd");
+        requireGroups("--partition-size", KeyGroups.NEWEST, keysOfLargeGroup);
         requireGroups("--keys", GroupTrial.SMALL, keys);
         try (RunningCluster cluster = start(NODES);
                 GroupTrial trial = new GroupTrial(cluster, options().timeout(), VALUE, this::say)) {

@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
             "With --only turns, one node joins under that load while the transfers run and pause by turns. Use it on a"
                     + " machine whose speed varies.",
             "",
-            "With --group-keys, one partition of a bucket with a separator is written while a node is stopped. Anti-entropy repairs it, and then it moves,"
+            "With --partition-size, one partition of a bucket with a separator is written while a node is stopped. Anti-entropy repairs it, and then it moves,"
                     + " because a fourth node replaces that node. The other keys meanwhile get a third of the highest rate.",
             "",
             "With --only data, three nodes with all keys take snapshots, are restored from one, refill an empty disk, repair a node that lacks 1 %% of"
@@ -66,7 +66,7 @@ import picocli.CommandLine.Option;
             "  kvctl bench join --only load --key-count 1000000",
             "  kvctl bench join --only data --key-count 10000000 --heap 768m",
             "  kvctl bench join --only data --key-count 1000000 --steps refill,repair --phases rest",
-            "  kvctl bench join --group-keys 1000000"
+            "  kvctl bench join --partition-size 1000000"
         })
 public final class BenchJoinCommand extends OwnNodesCommand {
     private static final int NODES = 3;
@@ -122,7 +122,7 @@ public final class BenchJoinCommand extends OwnNodesCommand {
     private long keys = 20_000;
 
     @Option(
-            names = "--group-keys",
+            names = {"--partition-size", "--group-keys"},
             paramLabel = "NUMBER",
             description = "Measure the repair and the move of one partition with so many keys.")
     private @Nullable Long groupKeys;
@@ -175,11 +175,11 @@ public final class BenchJoinCommand extends OwnNodesCommand {
         LoadOptions.checkKeys("--key-count", keys);
         LoadOptions.checkValueSize("--value-size", 0, valueSize);
         if (groupKeys != null) {
-            CommandFailure.require(only == null, "--group-keys cannot be combined with --only");
-            requireGroups("--group-keys", 1, groupKeys);
+            CommandFailure.require(only == null, "--partition-size cannot be combined with --only");
+            requireGroups("--partition-size", 1, groupKeys);
             CommandFailure.require(
                     groupKeys >= 10 * keys,
-                    "--group-keys must be at least ten times --key-count, so that its traffic stands out");
+                    "--partition-size must be at least ten times --key-count, so that its traffic stands out");
         }
         if (only == Part.data) {
             return measureData();

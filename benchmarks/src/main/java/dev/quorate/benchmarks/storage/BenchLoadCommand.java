@@ -49,13 +49,13 @@ import picocli.CommandLine.Option;
             "",
             "With --versus, a node of another build takes turns with this one, and only the load is measured. A turn includes its flushes and merges.",
             "",
-            "With --groups, two nodes take such turns with the same keys. Only the bucket of the first has a separator, so the ratio is the cost of the index"
+            "With --partitions, two nodes take such turns with the same keys. Only the bucket of the first has a separator, so the ratio is the cost of the index"
                     + " of sort keys. Each new key goes to the next partition.",
             "",
             "Examples:",
             "  kvctl bench load --keys 100000000",
             "  kvctl bench load --keys 500000 --value-size 4000 --versus ../quorate-before",
-            "  kvctl bench load --keys 2000000 --groups 10000"
+            "  kvctl bench load --keys 2000000 --partitions 10000"
         })
 public final class BenchLoadCommand extends OwnNodesCommand {
     private static final int PARTS = 10;
@@ -80,7 +80,7 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     private @Nullable Path other;
 
     @Option(
-            names = "--groups",
+            names = {"--partitions", "--groups"},
             paramLabel = "NUMBER",
             description = "Compare a bucket with so many partition keys with an ordinary one.")
     private @Nullable Long groups;
@@ -180,9 +180,9 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     }
 
     private void compareWithOrdinaryBucket(long count) throws IOException, InterruptedException {
-        require(other == null, "--groups cannot be combined with --versus");
-        requireGroups("--groups", 1, count);
-        require(keys <= count * KeyGroups.MOST, "a group takes at most " + KeyGroups.MOST + " keys: raise --groups");
+        require(other == null, "--partitions cannot be combined with --versus");
+        requireGroups("--partitions", 1, count);
+        require(keys <= count * KeyGroups.MOST, "a partition takes at most " + KeyGroups.MOST + " keys: raise --partitions");
         json.addProperty("groups", count);
         Path root = directory("load");
         Duration timeout = options().timeout();

@@ -30,15 +30,15 @@ import picocli.CommandLine.Parameters;
         description = "Add a bucket.",
         footer = {
             "",
-            "Defaults: R and W are majorities of N, reads are strict, writes are sloppy, blind writes"
-                    + " overwrite-seen, read repair is async, values do not expire. --n can only be raised, and --id, --separator, --dictionary and --longest-life"
+            "Defaults: R and W are majorities of N, reads are strict, writes of siblings, counters and sets are sloppy, blind writes"
+                    + " overwrite-seen, read repair is async, values do not expire. --n can only be raised, and --id, --separator, --dictionary and --max-ttl"
                     + " cannot be changed later. Succeeds also if the bucket exists with exactly these settings.",
             "",
             "Examples:",
             "  kvctl bucket create names --type linearizable",
             "  kvctl bucket create messages --type latest --separator /",
             "  kvctl bucket create carts --blind-writes sibling",
-            "  kvctl bucket create sessions --ttl 30m --longest-life 30d"
+            "  kvctl bucket create sessions --ttl 30m --max-ttl 30d"
         })
 final class BucketCreateCommand extends KvctlCommand {
     private static final int LARGEST_DICTIONARY_BYTES = 112 << 10;
@@ -75,7 +75,7 @@ final class BucketCreateCommand extends KvctlCommand {
     private @Nullable Integer n;
 
     @Option(
-            names = "--longest-life",
+            names = {"--max-ttl", "--longest-life"},
             paramLabel = "DURATION",
             description =
                     "The maximum TTL. Every value expires within this time of being written, and nodes free its space without"
@@ -107,7 +107,7 @@ final class BucketCreateCommand extends KvctlCommand {
             wanted.setN(BucketOptions.positive("--n", n));
         }
         if (longestLife != null) {
-            wanted.setLongestLife(Lifetimes.of("--longest-life", longestLife));
+            wanted.setLongestLife(Lifetimes.of("--max-ttl", longestLife));
         }
         if (dictionaryFile != null) {
             wanted.setDictionary(dictionary(terminal().workingDirectory().resolve(dictionaryFile)));

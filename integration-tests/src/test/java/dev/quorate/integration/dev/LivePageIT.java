@@ -64,7 +64,7 @@ final class LivePageIT {
         assertThat(page.find()).isTrue();
         browser.show(1280, "light");
         browser.open(page.group(1));
-        awaitShown(STATES, "n1 NORMAL,n2 NORMAL,n3 NORMAL");
+        awaitShown(STATES, "n1 READY,n2 READY,n3 READY");
         assertThat(browser.evaluate("document.querySelector('h1').textContent + document.images.length"))
                 .isEqualTo(NAME + 0);
 
@@ -86,7 +86,7 @@ final class LivePageIT {
         awaitShown(FLOWS, "(256 slots from n[123] to n4,?){3}");
 
         project.succeeds("dev kill 3");
-        awaitShown(STATES, "n1 NORMAL,n2 NORMAL,n3 DOWN,n4 NORMAL");
+        awaitShown(STATES, "n1 READY,n2 READY,n3 DOWN,n4 READY");
         assertLooksRight();
         assertSortsByKeyboard();
         assertThat(browser.errors).isEmpty();

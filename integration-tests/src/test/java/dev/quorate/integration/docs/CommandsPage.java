@@ -1,5 +1,6 @@
 package dev.quorate.integration.docs;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -14,11 +15,15 @@ final class CommandsPage {
     private static final Pattern EXAMPLES = Pattern.compile("(?m)(?:^ +.*\n)+");
 
     private final StringBuilder page = new StringBuilder();
+    private final List<String> elsewhere;
 
-    private CommandsPage() {}
+    private CommandsPage(List<String> elsewhere) {
+        this.elsewhere = elsewhere;
+    }
 
-    static String of(CommandLine program) {
-        CommandsPage writer = new CommandsPage();
+    /** @param elsewhere the qualified names of the commands that another page describes */
+    static String of(CommandLine program, String... elsewhere) {
+        CommandsPage writer = new CommandsPage(List.of(elsewhere));
         writer.section(program.getCommandSpec(), 2);
         return writer.page.toString();
     }
@@ -28,6 +33,7 @@ final class CommandsPage {
                 .distinct()
                 .map(CommandLine::getCommandSpec)
                 .filter(subcommand -> !subcommand.usageMessage().hidden())
+                .filter(subcommand -> !elsewhere.contains(subcommand.qualifiedName()))
                 .toList();
         List<ArgSpec> arguments = new ArrayList<>(command.positionalParameters());
         command.options().stream()
@@ -68,7 +74,7 @@ final class CommandsPage {
             return argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
         }
         String name =
-                option.negatable() ? option.longestName().replaceFirst("^--(no-)?", "--[no-]") : option.longestName();
+                option.negatable() ? mainName(option).replaceFirst("^--(no-)?", "--[no-]") : mainName(option);
         if (option.arity().max() == 0) {
             return name;
         }
@@ -76,11 +82,19 @@ final class CommandsPage {
         return name + " " + (option.arity().min() == 0 ? "[" + value + "]" : value);
     }
 
+    /** The first long name. Later ones are other words for it. */
+    private static String mainName(OptionSpec option) {
+        return Stream.of(option.names()).filter(name -> name.startsWith("--")).findFirst().orElseGet(option::longestName);
+    }
+
     private static List<String> row(ArgSpec argument) {
-        String alias = argument instanceof OptionSpec option && option.names().length > 1
-                ? "`" + option.shortestName() + "`, "
-                : "";
-        return List.of(alias + "`" + usage(argument) + "`", escaped(expanded(argument.description())));
+        List<String> forms = new ArrayList<>(List.of(usage(argument)));
+        if (argument instanceof OptionSpec option) {
+            Stream.of(option.names())
+                    .filter(name -> !name.equals(mainName(option)))
+                    .forEach(name -> forms.add(name.startsWith("--") ? forms.size() : 0, name));
+        }
+        return List.of("`" + String.join("`, `", forms) + "`", escaped(expanded(argument.description())));
     }
 
     private static List<String> row(CommandSpec command) {

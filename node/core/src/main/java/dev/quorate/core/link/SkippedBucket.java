@@ -101,7 +101,7 @@ public record SkippedBucket(String name, String reason, String cure) {
                 + (bucket.type() == BucketType.SIBLINGS
                         ? ""
                         : " --type " + bucket.type().text())
-                + (bucket.longestLifeSeconds() == 0 ? "" : " --longest-life " + bucket.longestLifeSeconds() + "s")
+                + (bucket.longestLifeSeconds() == 0 ? "" : " --max-ttl " + bucket.longestLifeSeconds() + "s")
                 + (bucket.isGrouped() ? " --separator " + separatorInAShell(bucket.separator()) : "")
                 + (bucket.compresses() ? " --dictionary FILE" : "");
     }
