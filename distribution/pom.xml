@@ -42,6 +42,32 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>licenses</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>src/build/Licenses.java</argument>
+                <argument>target/THIRD-PARTY-LICENSES</argument>
+                <classpath/>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration><java><includes><include>src/build/*.java</include></includes></java></configuration>
+      </plugin>
       <!-- In this order. Maven leaves out the first when it is offline, and the package then has no sbom.json. -->
       <!-- Its validator warns about keywords in the schema of CycloneDX itself, so .mvn/jvm.config shows only its errors. -->
       <plugin>
@@ -103,6 +129,11 @@
                   <linkTarget>../../../lib/quorate/completion/kvctl</linkTarget>
                 </data>
                 <data><type>file</type><src>../LICENSE</src><dst>/usr/share/doc/quorate/copyright</dst></data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/doc/quorate/THIRD-PARTY-LICENSES</linkName>
+                  <linkTarget>../../../lib/quorate/THIRD-PARTY-LICENSES</linkTarget>
+                </data>
                 <data>
                   <type>file</type>
                   <src>src/main/systemd/quorate.service</src>

@@ -37,7 +37,7 @@
     <fileSet>
       <directory>target</directory>
       <outputDirectory/>
-      <includes><include>sbom.json</include></includes>
+      <includes><include>sbom.json</include><include>THIRD-PARTY-LICENSES</include></includes>
     </fileSet>
   </fileSets>
 </assembly>

@@ -132,6 +132,17 @@ final class PackageIT {
     }
 
     @Test
+    void everyBundledLibraryHasItsLicense() throws IOException {
+        String licenses = Files.readString(folder.resolve("THIRD-PARTY-LICENSES"));
+
+        assertThat(folder.resolve("lib").toFile().list())
+                .filteredOn(name -> name.endsWith(".jar") && !name.startsWith("quorate-"))
+                .isNotEmpty()
+                .allMatch(jar -> licenses.contains("\n" + jar + "\n    "));
+        assertThat(licenses).contains("The OpenLDAP Public License", "The Netty Project");
+    }
+
+    @Test
     void bothProgramsKnowTheirVersion() throws Exception {
         assertThat(kvctl("version")).startsWith("kvctl " + ThisRelease.version() + " ");
         assertThat(run("env", "KVNODE_BUILD=never", "bin/kvnode", "--version").out())
