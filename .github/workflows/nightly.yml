@@ -1,0 +1,24 @@
+name: Fresh seeds
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  seeds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 350
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 17, cache: maven}
+      # Seeds beyond a factor of 1 differ in each run. A failure prints its seed, and the command that replays it.
+      - run: ./mvnw -B -Psoak -Dseeds.factor=5 -pl node/tests -am package
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with: {name: reports, path: '**/target/*-reports'}
