@@ -178,6 +178,11 @@ final class PolyglotIT {
         }
     }
 
+    @Test
+    void theGuideShowsThePythonProgramThatItRuns() throws IOException {
+        assertThat(Tools.text("docs/develop/plain-grpc.md")).contains(Tools.text("examples/first/first.py"));
+    }
+
     private static void assertGreets(String script, Path work) {
         assertThat(succeeded(PassingFailures.outlastProgram(() -> runScript(script, work)))
                         .out())

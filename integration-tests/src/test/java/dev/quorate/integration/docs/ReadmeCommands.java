@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The commands in the console blocks of the README. Each must end with exit code 0 and print what the README shows: {@code ...} matches any text, alone on
+ * The commands in the console blocks of the README and then of the tour. Each must end with exit code 0 and print what its page shows: {@code ...} matches any text, alone on
  * a line any number of lines, and columns may be wider.
  */
 public record ReadmeCommands(List<Step> steps) {
@@ -61,7 +61,7 @@ public record ReadmeCommands(List<Step> steps) {
 
     static ReadmeCommands ofBlocks(int first, int endExclusive) throws IOException {
         List<Step> steps = new ArrayList<>();
-        Matcher blocks = BLOCK.matcher(Files.readString(ThisRelease.CHECKOUT.resolve("README.md")));
+        Matcher blocks = BLOCK.matcher(Files.readString(ThisRelease.CHECKOUT.resolve("README.md")) + Files.readString(ThisRelease.CHECKOUT.resolve("docs/start/tour.md")));
         for (int block = 0; block < endExclusive && blocks.find(); block++) {
             if (block < first) {
                 continue;
@@ -99,7 +99,7 @@ public record ReadmeCommands(List<Step> steps) {
             String code = Files.readString(folder.resolve(i + ".code")).strip();
             if (!code.equals("0") || !step.expected().matcher(output).matches()) {
                 wrong.add("$ " + step.command() + "\nexit code " + code + ", and said:\n" + output
-                        + "where the README has:\n" + String.join("\n", step.output()));
+                        + "where the page has:\n" + String.join("\n", step.output()));
             }
         }
         assertThat(wrong).isEmpty();

@@ -89,7 +89,7 @@ final class ReadmeIT {
             runUntil(1);
         }
         String readme = Files.readString(REPOSITORY.resolve("README.md"));
-        String section = readme.substring(readme.indexOf("## From a program"), readme.indexOf("## A tour"));
+        String section = readme.substring(readme.indexOf("## From a program"), readme.indexOf("## How it works"));
         for (String command : matches("(?m)^    \\./kvctl (.*)", section)) {
             Ended created = InProcessKvctl.run(folder, ENVIRONMENT, command.split(" "));
             assertThat(created.exitCode()).as("%s", created).isZero();
@@ -122,7 +122,7 @@ final class ReadmeIT {
     /** Goes on where the tests before have ended, or else begins at the top. */
     @Test
     @Order(3)
-    void everyOtherCommandDoesWhatTheReadmeShows() throws Exception {
+    void everyOtherCommandDoesWhatTheTourShows() throws Exception {
         ClassArchive.makeThoseOfTheLaunchers();
 
         assertThat(runUntil(Integer.MAX_VALUE).steps()).hasSizeGreaterThan(10);
