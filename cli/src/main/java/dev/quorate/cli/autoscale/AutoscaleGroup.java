@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Nodes only compute how many of them are needed. Nothing changes until 'run --act'.",
-            "  kvctl autoscale set --most 12 --capacity 20000",
+            "  kvctl autoscale set --max-nodes 12 --capacity 20000",
             "  kvctl autoscale status"
         })
 public final class AutoscaleGroup {}

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
         footer = {
             "",
             "Examples:",
-            "  kvctl autoscale set --least 3 --most 12 --capacity 20000",
+            "  kvctl autoscale set --min-nodes 3 --max-nodes 12 --capacity 20000",
             "  kvctl autoscale set --at-least 12 --for 4h",
             "  kvctl autoscale set --replace-after 30m"
         })
@@ -29,7 +29,7 @@ public final class AutoscaleSetCommand extends KvctlCommand {
     @Override
     protected ExitCode run() {
         if (settings.isEmpty()) {
-            throw CommandFailure.usage("no setting is given", "write for example: kvctl autoscale set --most 12");
+            throw CommandFailure.usage("no setting is given", "write for example: kvctl autoscale set --max-nodes 12");
         }
         UpdateAutoscaleRequest request = UpdateAutoscaleRequest.newBuilder()
                 .setSettings(settings.toMessage())

@@ -16,38 +16,38 @@ import picocli.CommandLine.Option;
 
 /** The settings of autoscaling as options. The nodes check their ranges. */
 public final class SettingsOptions {
-    @Option(names = "--least", paramLabel = "NODES", description = "The fewest nodes. At first: 3.")
+    @Option(names = {"--min-nodes", "--least"}, paramLabel = "NODES", description = "Minimum number of nodes. New clusters start with 3.")
     private @Nullable Integer least;
 
     @Option(
-            names = "--most",
+            names = {"--max-nodes", "--most"},
             paramLabel = "NODES",
-            description = "The most nodes. 0, as at first, turns autoscaling off.")
+            description = "Maximum number of nodes. New clusters start with 0, which turns autoscaling off.")
     private @Nullable Integer most;
 
     @Option(
             names = "--capacity",
             paramLabel = "UNITS",
             description = "Units of work a second that a node of weight 1 can do, from 'kvctl bench --capacity'."
-                    + " With 0, as at first, only disks count.")
+                    + " New clusters start with 0, so that only disks count.")
     private @Nullable Long capacity;
 
     @Option(
             names = "--target",
             paramLabel = "PART",
-            description = "The part of its capacity that a node should use, 0.1 to 0.9. At first: 0.6.")
+            description = "The part of its capacity that a node should use, 0.1 to 0.9. New clusters start with 0.6.")
     private @Nullable Double target;
 
     @Option(
             names = "--join-after",
             paramLabel = "DURATION",
-            description = "Add nodes when more were needed for this long. At first: 2m.")
+            description = "Add nodes when more were needed for this long. New clusters start with 2m.")
     private @Nullable Duration joinAfter;
 
     @Option(
             names = "--leave-after",
             paramLabel = "DURATION",
-            description = "Remove nodes when fewer were enough for this long. At first: 1h.")
+            description = "Remove nodes when fewer were enough for this long. New clusters start with 1h.")
     private @Nullable Duration leaveAfter;
 
     @Option(
@@ -55,7 +55,7 @@ public final class SettingsOptions {
             paramLabel = "DURATION",
             converter = DurationOrZero.class,
             description = "Replace a node that has been down for this long, also without autoscaling. 0 means never."
-                    + " At first: 2h after 'kvctl cluster init', else 0.")
+                    + " Clusters that are bootstrapped with seeds start with 2h, and others with 0.")
     private @Nullable Duration replaceAfter;
 
     @Option(

@@ -72,7 +72,7 @@ final class Step {
     private static @Nullable String obstacle(Look look) {
         GetAutoscaleResponse decision = look.decision();
         if (decision.getSettings().getMost() == 0) {
-            return "autoscaling is off; turn it on with 'kvctl autoscale set --most NUMBER'";
+            return "autoscaling is off; turn it on with 'kvctl autoscale set --max-nodes NUMBER'";
         }
         List<String> datacenters = decision.getRacksList().stream()
                 .map(GetAutoscaleResponse.Rack::getDatacenter)

@@ -107,7 +107,7 @@ final class FoundingFiles {
 
     private void check(List<Endpoint> addresses) {
         CommandFailure.require(
-                addresses.stream().distinct().count() == addresses.size(), "--founders has an address twice");
+                addresses.stream().distinct().count() == addresses.size(), "the list of members has an address twice");
         for (Endpoint address : addresses) {
             if (address.port() > LAST_CLIENT_PORT) {
                 throw CommandFailure.usage(

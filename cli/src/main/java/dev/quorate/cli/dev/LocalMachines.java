@@ -176,7 +176,7 @@ public final class LocalMachines implements FolderMachines {
         if (file.nodes().size() >= DevCommand.MOST_NODES) {
             throw CommandFailure.precondition(
                     "a local cluster has at most " + DevCommand.MOST_NODES + " nodes",
-                    "kvctl autoscale set --most " + DevCommand.MOST_NODES);
+                    "kvctl autoscale set --max-nodes " + DevCommand.MOST_NODES);
         }
         ClusterFile.Node newest = newest(file);
         int number;

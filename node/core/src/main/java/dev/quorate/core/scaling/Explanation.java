@@ -117,7 +117,7 @@ final class Explanation {
         }
         boolean capped = Math.max(decision.neededForTraffic(), decision.neededForDisks()) > nodes;
         return capped
-                ? "No node joins, because the cluster has reached its limit. Raise it with 'kvctl autoscale set --most N'."
+                ? "No node joins, because the cluster has reached its limit. Raise it with 'kvctl autoscale set --max-nodes N'."
                 : "No node needs to join or leave.";
     }
 

@@ -35,7 +35,7 @@ final class Holds {
 
     private void byOperators() {
         if (!ring.scaling().isOn()) {
-            add(HoldReason.OFF, true, "autoscaling is off. Turn it on with 'kvctl autoscale set --most N'");
+            add(HoldReason.OFF, true, "autoscaling is off. Turn it on with 'kvctl autoscale set --max-nodes N'");
         }
         List<NodeId> staged = ring.staged().entrySet().stream()
                 .filter(change -> !(change.getValue() instanceof StagedChange.Join))

@@ -139,7 +139,7 @@ public final class StatusMapping {
     }
 
     public static Status foundingRefused(String because) {
-        return status(refused("No cluster was founded: " + because + "."), "CHANGE_REFUSED", Map.of());
+        return status(refused("No cluster was bootstrapped: " + because + "."), "CHANGE_REFUSED", Map.of());
     }
 
     public static Status snapshotRefused(NodeId node, String because) {

@@ -382,7 +382,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         }
         VersionedObject read = observed == null ? null : observed.object();
         if (read != null && local.refusesAsOld(asOf)) {
-            finish(neverBegan("the ring's floor rose while the owners were read"));
+            finish(neverBegan("the topology changed during the write"));
             return;
         }
         StoredRecord known = read == null
