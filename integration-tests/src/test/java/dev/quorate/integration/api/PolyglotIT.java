@@ -183,6 +183,20 @@ final class PolyglotIT {
         assertThat(Tools.text("docs/develop/plain-grpc.md")).contains(Tools.text("examples/first/first.py"));
     }
 
+    @Test
+    void grpcurlWritesAndReadsAsTheGuideShows() throws Exception {
+        Tools.probe("command -v grpcurl");
+        List<String> commands = withOwnAddresses("docs/develop/plain-grpc.md")
+                .replace("greeting", "greeting-of-grpcurl")
+                .replace("grpcurl -", "grpcurl -connect-timeout 120 -max-time 150 -")
+                .lines()
+                .filter(line -> line.startsWith("    grpcurl "))
+                .toList();
+
+        assertThat(commands).hasSize(2);
+        assertGreets(commands.get(0) + " >/dev/null &&" + commands.get(1), folder);
+    }
+
     private static void assertGreets(String script, Path work) {
         assertThat(succeeded(PassingFailures.outlastProgram(() -> runScript(script, work)))
                         .out())
