@@ -37,7 +37,8 @@ final class Licenses {
         boolean covers(Path jar) {
             String[] names = coordinates.split(":");
             Path artifact = jar.getParent().getParent();
-            return artifact.getParent().endsWith(names[0].replace('.', '/')) && (names.length == 1 || artifact.endsWith(names[1]));
+            return artifact.getParent().endsWith(names[0].replace('.', '/'))
+                    && (names.length == 1 || artifact.endsWith(names[1]));
         }
     }
 
@@ -56,9 +57,12 @@ final class Licenses {
                 .filter(jar -> !jar.getFileName().toString().startsWith("quorate-"))
                 .sorted()
                 .toList();
-        List<Path> unknown = jars.stream().filter(jar -> libraries.stream().noneMatch(library -> library.covers(jar))).toList();
+        List<Path> unknown = jars.stream()
+                .filter(jar -> libraries.stream().noneMatch(library -> library.covers(jar)))
+                .toList();
         if (!unknown.isEmpty()) {
-            System.err.println("Look up the licenses of these libraries, and add them to " + LIST.toAbsolutePath() + ":");
+            System.err.println(
+                    "Look up the licenses of these libraries, and add them to " + LIST.toAbsolutePath() + ":");
             unknown.forEach(System.err::println);
             System.exit(1);
         }
@@ -92,9 +96,12 @@ final class Licenses {
         for (Path jar : jars) {
             try (ZipFile zip = new ZipFile(jar.toFile())) {
                 for (ZipEntry entry : Collections.list(zip.entries())) {
-                    if (!entry.getName().endsWith(".class") && LEGAL_FILE.matcher(entry.getName()).matches()) {
+                    if (!entry.getName().endsWith(".class")
+                            && LEGAL_FILE.matcher(entry.getName()).matches()) {
                         String content = new String(zip.getInputStream(entry).readAllBytes(), UTF_8);
-                        placesByContent.computeIfAbsent(content, first -> new ArrayList<>()).add(entry.getName() + " in " + jar.getFileName());
+                        placesByContent
+                                .computeIfAbsent(content, first -> new ArrayList<>())
+                                .add(entry.getName() + " in " + jar.getFileName());
                     }
                 }
             }

@@ -286,7 +286,9 @@ class DevCommandsTest {
     @Test
     void wrongOptionsOfAutoscalingCreateNothing() {
         assertThat(kvctl("dev", "up", "--most", "6").err()).contains("need --autoscale");
-        assertThat(kvctl("dev", "up", "--autoscale", "--min-nodes", "3", "--max-nodes", "17").err()).contains("at most 16");
+        assertThat(kvctl("dev", "up", "--autoscale", "--min-nodes", "3", "--max-nodes", "17")
+                        .err())
+                .contains("at most 16");
         assertThat(kvctl("dev", "up", "--autoscale", "--clusters", "a,b").err()).contains("for a single cluster");
         assertThat(kvctl("autoscale", "run", "--machines", "local").err()).contains("no cluster in");
         assertThat(kvctl("autoscale", "run", "--machines", "local", "--program", "x")

@@ -220,10 +220,13 @@ final class ImportCommandsTest {
             Run exact = kvctl("", "export --format " + format);
             assertThat(exact.exitCode()).isZero();
             assertThat(exact.err()).contains("has 4 cells", "--escape-formulas");
-            assertThat(kvctl(exact.out(), "import --format " + format).out()).isEqualTo("0 rows imported, 5 already there\n");
+            assertThat(kvctl(exact.out(), "import --format " + format).out())
+                    .isEqualTo("0 rows imported, 5 already there\n");
 
             Run escaped = kvctl("", "export --escape-formulas --format " + format);
-            assertThat(escaped.out()).contains("'@a", "'=1+1", "'-2+3", "'\t+A1").doesNotContain("'-2.5e3", "'a=b");
+            assertThat(escaped.out())
+                    .contains("'@a", "'=1+1", "'-2+3", "'\t+A1")
+                    .doesNotContain("'-2.5e3", "'a=b");
             assertThat(escaped.err()).doesNotContain("warning");
         }
         assertThat(kvctl("", "export").err()).doesNotContain("warning");

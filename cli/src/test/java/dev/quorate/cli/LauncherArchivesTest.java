@@ -79,7 +79,9 @@ class LauncherArchivesTest extends LauncherChecks {
                 .startsWith("-XX:AOTCache=" + state + "/kvctl-25.0.3.aot\n")
                 .doesNotContain("SharedArchiveFile");
         assertThat(state.resolve("kvctl-25.0.3.aot")).content().contains("-XX:-AOTAdapterCaching");
-        assertThat(state.resolve("kvnode-25.0.3.aot")).content().contains("-XX:FreqInlineSize", "-XX:-AOTAdapterCaching");
+        assertThat(state.resolve("kvnode-25.0.3.aot"))
+                .content()
+                .contains("-XX:FreqInlineSize", "-XX:-AOTAdapterCaching");
         assertThat(state.resolve("kvnode-25.0.3.log")).content().contains("-XX:AOTMode=record", "\nprofiles\n");
     }
 

@@ -268,7 +268,8 @@ class LauncherTest extends LauncherChecks {
                                 InvokingMain.class.getName()));
         // As in BusyBox, which refuses wider lines.
         Path fold = Files.writeString(
-                folder.resolve("jdk/bin/fold"), "#!/bin/sh\n[ \"$2\" -le 10000 ] && PATH=${PATH#*:} && exec fold \"$@\"\n");
+                folder.resolve("jdk/bin/fold"),
+                "#!/bin/sh\n[ \"$2\" -le 10000 ] && PATH=${PATH#*:} && exec fold \"$@\"\n");
         assertThat(fold.toFile().setExecutable(true)).isTrue();
         List<String> variables = new ArrayList<>(List.of(
                 "PATH=" + fold.getParent() + ":" + System.getenv("PATH"),

@@ -150,7 +150,8 @@ public final class BenchCompareCommand extends OwnNodesCommand {
     @Option(
             names = "--from",
             paramLabel = "FILE",
-            description = "Measure nothing: make the report and the chart from this file of --save. --peers chooses among its stores.")
+            description =
+                    "Measure nothing: make the report and the chart from this file of --save. --peers chooses among its stores.")
     private @Nullable Path saved;
 
     @Option(
@@ -208,7 +209,8 @@ public final class BenchCompareCommand extends OwnNodesCommand {
                 : Comparison.read(path(saved), "kvctl bench compare", List.of("stores", "keys"), Outcome::new);
         require(svg == null || !outcome.result.atRate(), "--svg cannot draw a run with --rate");
         CompareResult shown = saved != null && hasOption("--peers")
-                ? outcome.result.withPeers(peers.stream().map(Peer::name).toList()) : outcome.result;
+                ? outcome.result.withPeers(peers.stream().map(Peer::name).toList())
+                : outcome.result;
         print(options().json() ? outcome.json + "\n" : shown.text() + margin.text(widestMargin(shown.stores())));
         if (svg != null) {
             Files.writeString(path(svg), CompareChart.svg(shown));

@@ -1,8 +1,5 @@
 package dev.quorate.benchmarks.compare;
 
-import dev.quorate.cli.terminal.CommandFailure;
-import java.util.Locale;
-import java.util.ArrayList;
 import static dev.quorate.benchmarks.compare.StoreFigures.field;
 import static dev.quorate.benchmarks.compare.StoreFigures.objects;
 import static dev.quorate.benchmarks.report.Text.format;
@@ -12,7 +9,10 @@ import dev.quorate.benchmarks.cluster.ClusterShape;
 import dev.quorate.benchmarks.compare.StoreFigures.Sample;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.report.Text;
+import dev.quorate.cli.terminal.CommandFailure;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -58,8 +58,10 @@ record CompareResult(
         peers().stream()
                 .filter(peer -> products.stream().anyMatch(peer.name().toLowerCase(Locale.ROOT)::startsWith))
                 .forEach(chosen::add);
-        CommandFailure.require(chosen.size() > 1, "--peers names none of the stores of this run: "
-                + peers().stream().map(StoreFigures::name).collect(Collectors.joining("; ")));
+        CommandFailure.require(
+                chosen.size() > 1,
+                "--peers names none of the stores of this run: "
+                        + peers().stream().map(StoreFigures::name).collect(Collectors.joining("; ")));
         return new CompareResult(chosen, keys, inFlight, processors, shape, atRate);
     }
 

@@ -44,8 +44,7 @@ final class GatewayResult {
     }
 
     String table() {
-        StringBuilder text =
-                new StringBuilder("|Case|op/s|p99, ms|Servers' CPU, us/op|Failed|Compared with|Ratio|\n");
+        StringBuilder text = new StringBuilder("|Case|op/s|p99, ms|Servers' CPU, us/op|Failed|Compared with|Ratio|\n");
         text.append("|---|---|---|---|---|---|---|\n");
         turns.forEach((each, own) -> text.append(format(
                 "|%s|%.0f|%.1f|%.1f|%d|%s|\n",
@@ -54,7 +53,9 @@ final class GatewayResult {
                 Spread.median(own, Measurement::p99Micros) / 1000,
                 Spread.median(own, Measurement::serverCpuMicros),
                 failed(each),
-                each.base == null ? "|" : each.base.title + "|" + ratio(each, each.base).text())));
+                each.base == null
+                        ? "|"
+                        : each.base.title + "|" + ratio(each, each.base).text())));
         return text.toString();
     }
 

@@ -116,8 +116,7 @@ final class DataReport {
     private void sayAimsBeyond(List<Aim> known) {
         aims().stream()
                 .filter(aim -> !known.contains(aim))
-                .forEach(aim -> say(
-                        format("%s: %.2f", aim.title, aim.ratio)));
+                .forEach(aim -> say(format("%s: %.2f", aim.title, aim.ratio)));
     }
 
     /** Notes a step that has not done its work. The run goes on, since the other figures are still of use. */
@@ -199,8 +198,7 @@ final class DataReport {
         }
         if (!aims().isEmpty()) {
             Table table = new Table("RATIO", "MEASURED");
-            aims().forEach(aim ->
-                    table.row(aim.title, format("%.2f", aim.ratio)));
+            aims().forEach(aim -> table.row(aim.title, format("%.2f", aim.ratio)));
             text.append('\n').append(table);
         }
         if (!isSound()) {

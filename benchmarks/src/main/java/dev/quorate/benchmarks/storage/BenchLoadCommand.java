@@ -182,7 +182,9 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     private void compareWithOrdinaryBucket(long count) throws IOException, InterruptedException {
         require(other == null, "--partitions cannot be combined with --versus");
         requireGroups("--partitions", 1, count);
-        require(keys <= count * KeyGroups.MOST, "a partition takes at most " + KeyGroups.MOST + " keys: raise --partitions");
+        require(
+                keys <= count * KeyGroups.MOST,
+                "a partition takes at most " + KeyGroups.MOST + " keys: raise --partitions");
         json.addProperty("groups", count);
         Path root = directory("load");
         Duration timeout = options().timeout();

@@ -20,8 +20,7 @@ import picocli.CommandLine.Option;
 /** Counts bytes, files and blocks. Unlike times, they depend little on the machine, so they are compared with fixed targets. */
 @Command(
         name = "storage",
-        description =
-                "Count the bytes, files and blocks that a node's storage needs.",
+        description = "Count the bytes, files and blocks that a node's storage needs.",
         footer = {
             "",
             "Each trial starts a node and writes random values. Those with small memory tables give little data the shape of much:"
@@ -103,7 +102,8 @@ public final class BenchStorageCommand extends OwnNodesCommand {
                         .column("Figure", "%s", Cost::name)
                         .column("Measured", "%s", cost -> number(cost.value))
                         .of(costs));
-        List<Cost> excessive = costs.stream().filter(cost -> percent == 100 && !cost.isMet()).toList();
+        List<Cost> excessive =
+                costs.stream().filter(cost -> percent == 100 && !cost.isMet()).toList();
         excessive.forEach(cost -> say(format(
                 "%s, %s: %s is above the bound of %s, so the exit code is 1",
                 cost.data(), cost.name(), number(cost.value), number(cost.target))));

@@ -2,16 +2,12 @@ package dev.quorate.benchmarks.suite;
 
 import static dev.quorate.benchmarks.report.Text.format;
 
-import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.ServerProcesses;
-import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.benchmarks.report.Text.Markdown;
-import dev.quorate.benchmarks.suite.SuiteCase.Subject;
 import dev.quorate.benchmarks.suite.SuiteResult.Summary;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /** The suite's results in Markdown: every case, the time of a start, and the memory. */
 final class SuiteTable {

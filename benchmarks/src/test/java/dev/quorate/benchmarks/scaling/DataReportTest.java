@@ -30,11 +30,7 @@ class DataReportTest {
 
         assertThat(report.aims())
                 .extracting(Aim::ratio, Aim::limit)
-                .containsExactly(
-                        tuple(2.0, 2.0),
-                        tuple(2.5, 2.0),
-                        tuple(1.75, 1.5),
-                        tuple(0.25, 0.5));
+                .containsExactly(tuple(2.0, 2.0), tuple(2.5, 2.0), tuple(1.75, 1.5), tuple(0.25, 0.5));
     }
 
     @Test
@@ -51,7 +47,9 @@ class DataReportTest {
         assertThat(said)
                 .filteredOn(line -> line.contains(", to "))
                 .containsExactly("time of a repair, to a refill: 0.75");
-        assertThat(report.text()).containsPattern("refill +1,000 +4.00 s +250 +20.00 us +5.00 us +150 B").containsPattern("to a refill +0.75\n");
+        assertThat(report.text())
+                .containsPattern("refill +1,000 +4.00 s +250 +20.00 us +5.00 us +150 B")
+                .containsPattern("to a refill +0.75\n");
     }
 
     @Test

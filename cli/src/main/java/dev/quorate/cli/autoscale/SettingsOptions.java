@@ -16,7 +16,10 @@ import picocli.CommandLine.Option;
 
 /** The settings of autoscaling as options. The nodes check their ranges. */
 public final class SettingsOptions {
-    @Option(names = {"--min-nodes", "--least"}, paramLabel = "NODES", description = "Minimum number of nodes. New clusters start with 3.")
+    @Option(
+            names = {"--min-nodes", "--least"},
+            paramLabel = "NODES",
+            description = "Minimum number of nodes. New clusters start with 3.")
     private @Nullable Integer least;
 
     @Option(

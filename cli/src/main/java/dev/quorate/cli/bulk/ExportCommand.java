@@ -90,8 +90,9 @@ public final class ExportCommand extends KvctlCommand {
 
     @Option(
             names = "--escape-formulas",
-            description = "In CSV and TSV, put an apostrophe before each key or value that a spreadsheet may run as a formula,"
-                    + " such as =1+1. An import does not remove it.")
+            description =
+                    "In CSV and TSV, put an apostrophe before each key or value that a spreadsheet may run as a formula,"
+                            + " such as =1+1. An import does not remove it.")
     private boolean escapeFormulas;
 
     @Mixin
@@ -104,7 +105,8 @@ public final class ExportCommand extends KvctlCommand {
         CommandFailure.require(!(allBuckets && bucket != null), "--bucket and --all-buckets exclude each other");
         CommandFailure.require(format != Format.dynamodb, "an export has the format jsonl, csv or tsv");
         CommandFailure.require(!allBuckets || format() == Format.jsonl, "--all-buckets needs the format jsonl");
-        CommandFailure.require(!escapeFormulas || format() != Format.jsonl, "--escape-formulas needs the format csv or tsv");
+        CommandFailure.require(
+                !escapeFormulas || format() != Format.jsonl, "--escape-formulas needs the format csv or tsv");
         partition.refuseWith("--prefix", !prefix.isEmpty());
         partition.refuseWith("--all-buckets", allBuckets);
         Pace pace = bulk.pace();

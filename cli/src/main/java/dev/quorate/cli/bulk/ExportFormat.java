@@ -62,7 +62,10 @@ final class ExportFormat {
                     + "; use --format jsonl";
         }
         table.printRecord(
-                out, formulas.cell(entry.getKey().toStringUtf8()), formulas.cell(values.get(0).getValue().toStringUtf8()), expiry(values.get(0)));
+                out,
+                formulas.cell(entry.getKey().toStringUtf8()),
+                formulas.cell(values.get(0).getValue().toStringUtf8()),
+                expiry(values.get(0)));
         return null;
     }
 

@@ -1,9 +1,9 @@
 package dev.quorate.integration.docs;
 
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,8 +73,7 @@ final class CommandsPage {
         if (!(argument instanceof OptionSpec option)) {
             return argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
         }
-        String name =
-                option.negatable() ? mainName(option).replaceFirst("^--(no-)?", "--[no-]") : mainName(option);
+        String name = option.negatable() ? mainName(option).replaceFirst("^--(no-)?", "--[no-]") : mainName(option);
         if (option.arity().max() == 0) {
             return name;
         }
@@ -84,7 +83,10 @@ final class CommandsPage {
 
     /** The first long name. Later ones are other words for it. */
     private static String mainName(OptionSpec option) {
-        return Stream.of(option.names()).filter(name -> name.startsWith("--")).findFirst().orElseGet(option::longestName);
+        return Stream.of(option.names())
+                .filter(name -> name.startsWith("--"))
+                .findFirst()
+                .orElseGet(option::longestName);
     }
 
     private static List<String> row(ArgSpec argument) {

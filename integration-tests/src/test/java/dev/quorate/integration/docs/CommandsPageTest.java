@@ -18,14 +18,17 @@ final class CommandsPageTest {
 
     @Test
     void theReferenceHasTheCommandsForUsers() throws IOException {
-        assertEndsWith("../docs/reference/commands.md",
+        assertEndsWith(
+                "../docs/reference/commands.md",
                 CommandsPage.of(kvctl, "kvctl bench", "kvctl sim") + CommandsPage.of(new CommandLine(new Kvnode())));
     }
 
     @Test
     void benchmarksAndSimulationsHaveAPageOfTheirOwn() throws IOException {
-        assertEndsWith("../docs/internals/bench-and-sim.md",
-                CommandsPage.of(kvctl.getSubcommands().get("bench")) + CommandsPage.of(kvctl.getSubcommands().get("sim")));
+        assertEndsWith(
+                "../docs/internals/bench-and-sim.md",
+                CommandsPage.of(kvctl.getSubcommands().get("bench"))
+                        + CommandsPage.of(kvctl.getSubcommands().get("sim")));
     }
 
     private static void assertEndsWith(String file, String generated) throws IOException {

@@ -61,7 +61,8 @@ public record ReadmeCommands(List<Step> steps) {
 
     static ReadmeCommands ofBlocks(int first, int endExclusive) throws IOException {
         List<Step> steps = new ArrayList<>();
-        Matcher blocks = BLOCK.matcher(Files.readString(ThisRelease.CHECKOUT.resolve("README.md")) + Files.readString(ThisRelease.CHECKOUT.resolve("docs/start/tour.md")));
+        Matcher blocks = BLOCK.matcher(Files.readString(ThisRelease.CHECKOUT.resolve("README.md"))
+                + Files.readString(ThisRelease.CHECKOUT.resolve("docs/start/tour.md")));
         for (int block = 0; block < endExclusive && blocks.find(); block++) {
             if (block < first) {
                 continue;

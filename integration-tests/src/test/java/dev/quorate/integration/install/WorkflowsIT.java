@@ -17,7 +17,11 @@ final class WorkflowsIT {
 
     @Test
     void actionlintFindsNoMistake() throws Exception {
-        Ended ended = Programs.run(List.of("sh", "-c", "actionlint .github/workflows/*.yml"), Map.of(), ThisRelease.CHECKOUT, Patience.LIMIT);
+        Ended ended = Programs.run(
+                List.of("sh", "-c", "actionlint .github/workflows/*.yml"),
+                Map.of(),
+                ThisRelease.CHECKOUT,
+                Patience.LIMIT);
 
         assumeTrue(ended.exitCode() != COMMAND_NOT_FOUND, "this needs actionlint");
         assertThat(ended.exitCode()).as("%s", ended).isZero();
