@@ -157,7 +157,7 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     }
 
     private ExitCode measureSessions(long minutes) throws IOException, InterruptedException {
-        refuseBeside("--sessions", "--keys", "--versus", "--groups", "--duration", "--first-level");
+        refuseBeside("--sessions", "--keys", "--versus", "--partitions", "--duration", "--first-level");
         require(
                 minutes >= SessionFigures.FEWEST_MINUTES,
                 "--sessions must be at least " + SessionFigures.FEWEST_MINUTES

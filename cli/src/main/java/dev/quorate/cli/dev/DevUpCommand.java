@@ -52,7 +52,7 @@ import picocli.CommandLine.Option;
             "  kvctl dev up --secure",
             "  kvctl dev up --redis",
             "  kvctl dev up --from-snapshot /backup/friday --dir /tmp/friday",
-            "  kvctl dev up --autoscale --most 6 --capacity 1000",
+            "  kvctl dev up --autoscale --max-nodes 6 --capacity 1000",
             "  kvctl dev up --nodes 5 --dir /tmp/five --port 9400",
             "  kvctl dev up --nodes 5 --proxied    then: kvctl dev partition 1,2,3 4,5",
             "  kvctl dev up --clusters east,west   then: kvctl put a b --cluster east"
@@ -119,7 +119,7 @@ public final class DevUpCommand extends DevCommand {
     @Option(
             names = "--autoscale",
             description = "Also run 'kvctl autoscale run --act', which adds and removes nodes. It takes the options of"
-                    + " 'kvctl autoscale set'; --most is " + DEFAULT_MOST + " unless it is set.")
+                    + " 'kvctl autoscale set'; --max-nodes is " + DEFAULT_MOST + " unless it is set.")
     private boolean autoscale;
 
     @Option(
@@ -290,7 +290,7 @@ public final class DevUpCommand extends DevCommand {
                     names.isEmpty() && linked().isEmpty(),
                     (autoscale ? "--autoscale" : "--replace-after") + " is for a single cluster, not for linked ones");
             int most = scaling.toMessage().getMost();
-            require(most <= MOST_NODES, "--most must be at most " + MOST_NODES + " for a local cluster, not " + most);
+            require(most <= MOST_NODES, "--max-nodes must be at most " + MOST_NODES + " for a local cluster, not " + most);
         }
     }
 

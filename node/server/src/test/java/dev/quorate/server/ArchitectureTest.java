@@ -166,7 +166,7 @@ class ArchitectureTest {
                         .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
                         .distinct())
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
-                                "CommitLog DiskLogFiles GroupWriter Segments DirectoryLock",
+                                "CommitLog DiskLogFiles GroupWriter Segments DirectoryLock ScratchFiles",
                                 "Checkpoints SortedBin DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "DamagedRuns Merger RunCounts RunFile RunReader RunStore ValueGarbage",
                                 "ReadPool PartCopy Snapshots ByteProgress",
