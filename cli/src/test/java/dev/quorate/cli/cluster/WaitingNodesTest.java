@@ -42,7 +42,8 @@ class WaitingNodesTest {
                         late.set(false);
                     });
 
-            assertThat(waiting.found(InitClusterRequest.getDefaultInstance(), Patience.LIMIT, true))
+            InitClusterRequest request = InitClusterRequest.getDefaultInstance();
+            assertThat(waiting.found(stubs -> stubs.founding().initCluster(request), Patience.LIMIT, true))
                     .isPresent();
             assertThat(said).singleElement().asString().startsWith("waiting: ");
         } finally {

@@ -32,7 +32,7 @@ public final class LoopMetrics implements Metrics {
     private record Named<T>(String name, String help, T metric) {}
 
     /** Numbers by the value of one label. */
-    private record Series(String label, Supplier<Map<String, Double>> values) {}
+    private record ByLabel(String label, Supplier<Map<String, Double>> values) {}
 
     private final Map<String, Named<?>> byName = new LinkedHashMap<>();
 
@@ -61,7 +61,7 @@ public final class LoopMetrics implements Metrics {
      * @param values by the value of the label; called on the loop, and returns a new map each time
      */
     public synchronized void labelled(String name, String help, String label, Supplier<Map<String, Double>> values) {
-        byName.put(name, new Named<>(name, help, new Series(label, values)));
+        byName.put(name, new Named<>(name, help, new ByLabel(label, values)));
     }
 
     /** One metric as it was at one moment. */
@@ -94,7 +94,7 @@ public final class LoopMetrics implements Metrics {
                                 : new Value.Gauged(named.name(), named.help(), gauge.getAsLong()));
             } else if (named.metric() instanceof LoopHistogram.Pair histogram) {
                 values.add(new Value.Distributed(named.name(), named.help(), histogram.copy()));
-            } else if (named.metric() instanceof Series series) {
+            } else if (named.metric() instanceof ByLabel series) {
                 values.add(new Value.Labelled(
                         named.name(),
                         named.help(),
