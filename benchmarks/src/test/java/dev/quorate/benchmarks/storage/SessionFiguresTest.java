@@ -16,8 +16,7 @@ class SessionFiguresTest {
 
     @Test
     void aCollectionAtAThirdOfTheRateHasAGrowingWait() {
-        assertThat(figures(minute -> 200 * Math.max(0, minute - 16)).text())
-                .contains("up to 31 minutes");
+        assertThat(figures(minute -> 200 * Math.max(0, minute - 16)).text()).contains("up to 31 minutes");
     }
 
     private static SessionFigures figures(IntUnaryOperator collectedAtMinute) {

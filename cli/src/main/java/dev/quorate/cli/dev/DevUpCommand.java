@@ -290,7 +290,9 @@ public final class DevUpCommand extends DevCommand {
                     names.isEmpty() && linked().isEmpty(),
                     (autoscale ? "--autoscale" : "--replace-after") + " is for a single cluster, not for linked ones");
             int most = scaling.toMessage().getMost();
-            require(most <= MOST_NODES, "--max-nodes must be at most " + MOST_NODES + " for a local cluster, not " + most);
+            require(
+                    most <= MOST_NODES,
+                    "--max-nodes must be at most " + MOST_NODES + " for a local cluster, not " + most);
         }
     }
 

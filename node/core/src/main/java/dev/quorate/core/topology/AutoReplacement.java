@@ -200,7 +200,7 @@ final class AutoReplacement {
             return ring.withDisks().stream().anyMatch(member -> isOn(machine, member));
         }
         // All go together, since the successor of one that has gone would count for the next.
-return LostMachines.of(ring).isEmpty()
+        return LostMachines.of(ring).isEmpty()
                 || ring.nodes().values().stream()
                         .anyMatch(node -> node.status() == NodeStatus.LEFT && isOn(machine, node.id()));
     }

@@ -448,19 +448,20 @@ class AutoReplacementTest {
     }
 
     @Test
-void underAControllerOneMachineMakesUpForOnlyOne() {
- replaceUnderAController();
- health.put(new NodeId(5), DOWN);
- ring = judge().about(new NodeId(5)).next();
- finishMoves();
- admit("m9", "r");
- ring = ((Step.To) planner.commit(ring, PlanScope.STAGED)).next();
+    void underAControllerOneMachineMakesUpForOnlyOne() {
+        replaceUnderAController();
+        health.put(new NodeId(5), DOWN);
+        ring = judge().about(new NodeId(5)).next();
+        finishMoves();
+        admit("m9", "r");
+        ring = ((Step.To) planner.commit(ring, PlanScope.STAGED)).next();
 
- assertThat(judge().readmission()).isNull();
- assertThat(LostMachines.of(ring)).hasSize(1);
-}
+        assertThat(judge().readmission()).isNull();
+        assertThat(LostMachines.of(ring)).hasSize(1);
+    }
 
-private void replaceUnderAController() { cluster(5);
+    private void replaceUnderAController() {
+        cluster(5);
         change(edit -> edit.scaling(new ScalingSettings(
                 3, 9, 0, 60, Duration.ofMinutes(2), Duration.ofHours(1), 0, 0, Duration.ofHours(2))));
         replaceCompletely();
@@ -511,10 +512,10 @@ private void replaceUnderAController() { cluster(5);
 
     private void replaceCompletely() {
         ring = choice().next();
-finishMoves();
-}
+        finishMoves();
+    }
 
-private void finishMoves() {
+    private void finishMoves() {
         change(edit -> {
             ring.moves().forEach(edit::finish);
             return edit;
