@@ -193,6 +193,14 @@ groups:
         annotations:
           summary: Deleted keys have waited for a node or a link for more than an hour.
           next: kvctl cluster status
+      - alert: QuorateCollectionBehind
+        # One run that is behind follows any large delete, and takes less than this.
+        expr: quorate_tombstones_behind > 0
+        for: 45m
+        labels: {severity: warning}
+        annotations:
+          summary: Keys end faster than {{ $labels.instance }} collects them, so its disk may fill.
+          next: kvctl cluster status
       - alert: QuorateGroupTooLarge
         expr: max by (job) (quorate_largest_leaf_records) > 1000000
         for: 15m
@@ -234,6 +242,20 @@ groups:
         annotations:
           summary: The time of a linked cluster differs from this one's by over two seconds.
           next: kvctl link status
+      - alert: QuorateSnapshotOld
+        # For a nightly job. The age counts from the start of a snapshot, so this leaves six hours for the upload.
+        expr: min by (job) (quorate_snapshot_stored_age_seconds >= 0) > 30 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: The last good snapshot in the store is over 30 hours old.
+          next: kvctl snapshot ls --stored
+      - alert: QuorateSnapshotMissing
+        expr: max by (job) (quorate_snapshot_stored_age_seconds and quorate_snapshot_store_configured == 1) < 0
+        for: 30h
+        labels: {severity: warning}
+        annotations:
+          summary: The nodes have a store, and for 30 hours have found no good snapshot of this cluster in it.
+          next: kvctl snapshot ls --stored
       - alert: QuorateNodesNeeded
         expr: max by (job) (quorate_scaling_needed_nodes - quorate_scaling_nodes) > 0
         for: 15m
