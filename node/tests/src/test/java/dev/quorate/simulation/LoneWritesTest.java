@@ -2,6 +2,9 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.peer.GossipDigest;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.RescueReview;
 import dev.quorate.core.RescueReview.RescueFate;
 import dev.quorate.core.mistakes.WithMistakes;
@@ -121,6 +124,7 @@ class LoneWritesTest extends UnattendedCluster {
         put(4, 0, "alone", Consistency.ONE, null);
         pass(55);
         this.<Boolean>ask(4, (core, done) -> core.whole().topology().pullFrom(new NodeId(1), done));
+        deliverLateGossip();
         pass(10);
         assertThat(cluster.process(4).ring().isGone(LONER)).isTrue();
         assertThat(fates(false)).as("rescued writes").containsEntry(0, RescueFate.WAITING);
@@ -161,6 +165,14 @@ class LoneWritesTest extends UnattendedCluster {
         assertCaught("Y11_A_RETRY_LEAVES_NO_NOTE", this::aRetryThatFallsBackToOneIsNotedToo, "rescued writes");
         assertCaught(
                 "Y11_ANY_EXCHANGE_DROPS_THE_NOTE", this::exchangesWhoseRecordsAreRefusedDropNoNote, "rescued writes");
+    }
+
+    /** A purge begins only when n4 has heard that all members use the new ring, and they no longer gossip with it. */
+    private void deliverLateGossip() {
+        var question = new PeerRequest.GossipRound(new GossipDigest(new int[0], new long[0], new long[0]));
+        PeerReply all = ask(1, (core, done) -> core.whole().membership().onPeerRequest(new NodeId(2), question, done));
+        var news = new PeerRequest.GossipDelta(((PeerReply.GossipReply) all).news());
+        this.<PeerReply>ask(4, (core, done) -> core.whole().membership().onPeerRequest(new NodeId(1), news, done));
     }
 
     private void cutOff() {
