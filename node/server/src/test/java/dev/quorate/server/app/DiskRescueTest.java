@@ -3,6 +3,10 @@ package dev.quorate.server.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.IntStream;
+import dev.quorate.core.ring.SlotAllocator;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Member;
 import org.junit.jupiter.api.Tag;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.replica.RecoveringSlots;
@@ -12,7 +16,6 @@ import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.metrics.LoopMetrics;
@@ -106,11 +109,14 @@ class DiskRescueTest {
     @Test
     void theErasedBlockIsNoRefill() throws Exception {
         List<Storage.Entry> meta = meta();
-        RingState ring = RestoredRing.storedIn(meta).orElseThrow();
+        List<Member> members = IntStream.rangeClosed(1, 3)
+                .mapToObj(number -> new Member(new NodeId(number), 1, "dc1", "rack1", "host" + number))
+                .toList();
+        RingState ring = RingState.of(SlotAllocator.initial(members, 3, 10));
         WriteBatch atStart = ShardEntries.changes(meta, List.of(ShardRange.ALL), ring, RecoveringSlots::divide);
 
         assertThat(RecoveringSlots.storedIn(ShardEntries.toRead(meta, ring)).cardinality())
-                .isPositive();
+                .isEqualTo(1024);
         assertThat(atStart.changes())
                 .filteredOn(change -> ShardEntries.REFILLS.contains(change.key()))
                 .extracting(WriteBatch.TableMutation::value)
