@@ -99,7 +99,7 @@ record ClaimRemoval(Resources resources, Answers answers, Recollection memory, I
         // move.
         boolean allCount = answers.view().getMoves() > 0;
         return answers.owners().stream()
-                .filter(other -> !other.equals(member))
+                .filter(other -> member == null || !other.equals(member))
                 .filter(other -> member == null || allCount || shareSlots(member, other, catalog))
                 .flatMap(other -> answers.whyUnready(other).stream())
                 .findFirst();

@@ -2,9 +2,6 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.peer.GossipDigest;
-import dev.quorate.core.peer.PeerReply;
-import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.RescueReview;
 import dev.quorate.core.RescueReview.RescueFate;
 import dev.quorate.core.mistakes.WithMistakes;
@@ -14,6 +11,9 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.GossipDigest;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.Sibling;

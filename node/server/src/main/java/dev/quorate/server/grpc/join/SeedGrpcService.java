@@ -177,7 +177,7 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
                         return RestoreResponse.getDefaultInstance();
                     },
                     failure -> RestoreResponse.newBuilder()
-                            .setProblem(failure.getMessage())
+                            .setProblem(String.valueOf(failure.getMessage()))
                             .build());
         }
     }
