@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ProtectionGap;
 import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.core.topology.PlanOutcome;
@@ -135,6 +138,23 @@ class GivingUpTest extends UnattendedCluster {
         RecoveringSlots restarted = cluster.process(2).core().shard().replica().recovering();
         assertThat(restarted.contains(0)).isTrue();
         assertThat(restarted.refilling()).as("refilled slots").containsExactly(1);
+    }
+
+    @Test
+    void theStoredListOfRefillsOpens() {
+        mostLoops = 1;
+        found(3);
+        cluster.kill(3);
+        WriteBatch stored = WriteBatch.put(Table.META, Bytes.utf8("recovering-slots"), Bytes.utf8("\3\0"))
+                .andPut(Table.META, Bytes.utf8("refills/\0\0\0\0"), Bytes.utf8("\2"));
+        SimProcess process = cluster.process(2);
+        process.loop().run(() -> process.core().shard().replica().node().commitWithoutWaiting(stored));
+        pass(1);
+        restartWhileItRecovers(2);
+
+        RecoveringSlots restarted = cluster.process(2).core().shard().replica().recovering();
+        assertThat(restarted.contains(0)).isTrue();
+        assertThat(restarted.refilling()).containsExactly(1);
     }
 
     @Test
