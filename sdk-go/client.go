@@ -86,9 +86,11 @@ type Client struct {
 	token      atomic.Pointer[string]
 	ring       atomic.Pointer[ring]
 	refreshing atomic.Bool
-	budget     retryBudget
-	lanes      lanes
-	contexts   contextCache
+	// Fetches of the ring are numbered as they begin. lastFetched is the last one that brought a ring.
+	fetchesBegun, lastFetched atomic.Int64
+	budget                    retryBudget
+	lanes                     lanes
+	contexts                  contextCache
 	// searches has an element for each call that waits for a bucket's separator.
 	searches chan struct{}
 

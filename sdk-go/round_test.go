@@ -348,6 +348,21 @@ func TestTheRepetitionsOfAnOverloadedHedgeAreBoundedAndLeaveTheOutcomeToTheFirst
 	}
 }
 
+func TestAFetchThatWasUnderWayIsTooOldForALaterCall(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		known, begun := f.client.ring.Load(), f.client.fetchesBegun.Load()
+		for _, node := range f.nodes {
+			node.freeze(5 * ms)
+		}
+		for range 3 {
+			go func() { _ = f.client.fetchRing(t.Context(), known, nil) }()
+			f.pass(ms)
+		}
+		f.pass(10 * ms)
+		expectEqual(t, f.client.fetchesBegun.Load()-begun, 2)
+	})
+}
+
 func TestThePatienceOfAWriteBeginsWhenItIsSent(t *testing.T) {
 	inCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.useSeed(f.nodes[1].address())

@@ -58,16 +58,19 @@ func (c *Client) learnBucket(ctx context.Context, name string, from *node) (*kvp
 }
 
 func (c *Client) fetchRingOn(ctx context.Context, terms retryTerms, outdated *ring, from *node) error {
+	begun := c.fetchesBegun.Load()
 	ctx, leave, err := c.enterLane(ctx, topologyLane)
 	if err != nil {
 		return err
 	}
 	defer leave()
 	known := c.ring.Load()
-	if outdated != nil && known != outdated {
+	// A fetch that was under way already may lack a bucket that was just created.
+	if outdated != nil && known != outdated && (outdated.epoch == 0 || c.lastFetched.Load() > begun) {
 		return nil
 	}
 
+	number := c.fetchesBegun.Add(1)
 	fetch := call{client: c, request: &kvpb.GetTopologyRequest{}, terms: terms, node: from}
 	response, err := run[*kvpb.GetTopologyResponse](ctx, &fetch)
 	if err != nil {
@@ -75,6 +78,7 @@ func (c *Client) fetchRingOn(ctx context.Context, terms retryTerms, outdated *ri
 	}
 	if topology := response.GetTopology(); topology.GetEpoch() >= known.epoch {
 		c.ring.Store(newRing(c, topology, known.nodes))
+		c.lastFetched.Store(number)
 	}
 	return nil
 }

@@ -44,6 +44,7 @@ class FakeNode:
         self.routing: str | None = None  # This is what the last stream has announced.
         self.level = 3
         self.separator = b""  # This is that of the bucket "default".
+        self.before_ring_is_sent = lambda: None
         self.queries: list[pb.QueryRequest] = []
         self.pages: list[pb.QueryResponse | str] = []  # Queries get these pages or reasons in turn, and then an unknown method.
         self.types: dict[str, int] = {}  # The node has these buckets beside "default" and "other".
@@ -90,6 +91,7 @@ class FakeNode:
         topology.buckets.add(name="other", id=2, n=1)
         for name, bucket_type in self.types.items():
             topology.buckets.add(name=name, id=len(topology.buckets) + 1, n=1, type=bucket_type)
+        self.before_ring_is_sent()
         return pb.GetTopologyResponse(topology=topology)
 
     def _scan(self, request: pb.ScanRequest, _: object) -> pb.ScanResponse:

@@ -1,6 +1,7 @@
 import asyncio
 import csv
 import itertools
+import threading
 import unittest
 from pathlib import Path
 
@@ -110,6 +111,29 @@ class PartitionTest(unittest.TestCase):
         self.assertRaisesRegex(quorate.QuorateError, "WRONG_BUCKET_TYPE", self.room.put, 1, "value")
         self.node.separator = b"a"
         self.assertEqual(self.room.key("b"), b"%61ab")
+
+    def test_a_ring_that_was_on_its_way_hides_no_new_separator(self) -> None:
+        made, may_go = threading.Event(), threading.Event()
+
+        def hold() -> None:
+            made.set()
+            may_go.wait(PATIENCE_SECONDS)
+
+        async def find() -> bytes:
+            async with quorate.AsyncClient(self.node.address, timeout=PATIENCE_SECONDS) as client:
+                room = client.bucket("default").partition("a")
+                await client.bucket("default").get("any")
+                self.node.before_ring_is_sent = hold
+                earlier = asyncio.gather(room.key("b"), return_exceptions=True)
+                await asyncio.to_thread(made.wait, PATIENCE_SECONDS)
+                self.node.separator = b"/"
+                asyncio.get_running_loop().call_soon(may_go.set)
+                key = await room.key("b")
+                await earlier
+                return key
+
+        self.node.separator = b""
+        self.assertEqual(asyncio.run(find()), b"a/b")
 
     def test_a_page_is_read_in_answers_of_the_page_size(self) -> None:
         self.node.pages = [page(*numbered(1, 2), resume_after=numbered(2)[0]), page(*numbered(3))]

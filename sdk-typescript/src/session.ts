@@ -42,6 +42,9 @@ export class Session implements CallHost, NodeHost {
   /** The calls that wait for a separator, in all buckets. */
   private searching = 0;
   private refreshing = false;
+  private fetchesBegun = 0;
+  /** The number of the last fetch that brought a ring. */
+  private lastFetched = 0;
 
   constructor(
     private readonly seeds: readonly string[],
@@ -70,11 +73,17 @@ export class Session implements CallHost, NodeHost {
     for (const resume of this.pausedCalls) resume();
   }
 
+  /** Tells later whether a ring was fetched meanwhile. A fetch that is under way may lack a new bucket, so it counts only for the first ring. */
+  private watchFetches(): () => boolean {
+    const { ring, fetchesBegun } = this;
+    return () => (ring.epoch ? this.lastFetched > fetchesBegun : this.ring !== ring);
+  }
+
   /** Fetches the topology. Calls take turns, so that one fetches it and each keeps its own deadline. */
   discover({ deadline, options: { signal } }: Scope): Promise<void> {
-    const known = this.ring;
+    const hasFreshRing = this.watchFetches();
     return this.lanes.run(topologyScope(deadline, signal), async () => {
-      if (this.ring === known) await this.fetchRing(deadline, signal);
+      if (!hasFreshRing()) await this.fetchRing(deadline, signal);
     });
   }
 
@@ -83,8 +92,8 @@ export class Session implements CallHost, NodeHost {
    * since. The calls for one bucket end in order, so that a write does not overtake one that has waited for the ring.
    */
   async findSeparator(scope: Scope): Promise<void> {
-    const known = this.ring;
-    const isMissing = !known.hasSeparator(scope.bucket);
+    const hasFreshRing = this.watchFetches();
+    const isMissing = !this.ring.hasSeparator(scope.bucket);
     const lane = { ...scope, keyBytes: EMPTY };
     if (!isMissing && !this.searches.isBusy(lane)) return;
     if (this.searching === MAX_QUEUED) {
@@ -95,7 +104,7 @@ export class Session implements CallHost, NodeHost {
     this.searching++;
     try {
       await this.searches.run(lane, async () => {
-        if (isMissing && this.ring === known) await this.discover(scope);
+        if (isMissing && !hasFreshRing()) await this.discover(scope);
       });
     } finally {
       this.searching--;
@@ -123,8 +132,12 @@ export class Session implements CallHost, NodeHost {
   async fetchRing(deadline: number, signal: AbortSignal | undefined, source?: Node, rules?: RetryRules): Promise<void> {
     const scope = topologyScope(deadline, signal);
     const call = new Call(this, scope, { kind: 'topology', message: { knownEpoch: 0n } }, rules);
+    const number = ++this.fetchesBegun;
     const { topology } = await call.run(source);
-    if (topology && topology.epoch >= this.ring.epoch) this.ring = this.ringOf(topology, this.ring.nodes);
+    if (topology && topology.epoch >= this.ring.epoch) {
+      this.ring = this.ringOf(topology, this.ring.nodes);
+      this.lastFetched = Math.max(this.lastFetched, number);
+    }
   }
 
   /** Builds a ring that keeps the connections to known nodes. A node that has left closes its own when it stops. */

@@ -36,6 +36,8 @@ class Session:
         self.searches = Searches(state.client.counters)
         self._router = Router(state, self.tasks, self._refresh_ring)
         self._fetches = Lanes()
+        self._fetches_begun = 0
+        self._last_fetched = 0  # The number of the last fetch that brought a ring.
         self._refreshing = False
 
     async def run(self, call: Call[Response], *, needs_exact_expiry: bool = False) -> Response:
@@ -84,17 +86,20 @@ class Session:
     async def fetch_ring(self, deadline: float, first: Node | None = None, known_epoch: int = 0, *, always: bool = False) -> None:
         """Replaces the ring, unless another task does so meanwhile. A node whose ring has `known_epoch` sends none.
 
+        A fetch that was under way already counts only for the first ring, since it may lack a bucket that was just created.
         With `always`, the other task's ring is not enough, since it may come from a node that lags behind `first`.
         """
-        known = self.state.ring
+        known, begun = self.state.ring, self._fetches_begun
         async with self._fetches.hold(None, deadline, lambda: QuorateError("DEADLINE", "no node has sent the ring in time")):
-            if self.state.ring is not known and not always:
+            if not always and (self._last_fetched > begun if known.epoch else self.state.ring is not known):
                 return
+            self._fetches_begun += 1
             request = pb.GetTopologyRequest(known_epoch=known_epoch)
             call: Call[pb.GetTopologyResponse] = Call("topology", request, Target("", b"", deadline, {}))
             topology = (await call.run(self._router, first)).topology
             if topology.epoch >= self.state.ring.epoch:
                 self.state.ring = Ring(topology, self.state.client.seeds, self.state.client.datacenter)
+                self._last_fetched = self._fetches_begun
 
     async def _require_level(self, level: int, features: str, deadline: float) -> None:
         if self.state.ring.level < level:
