@@ -55,9 +55,11 @@ record DevFolder(Path path) implements AutoCloseable {
                 path.resolve("bin").toString(),
                 "KVCTL_TIMEOUT",
                 "30s",
-                // The developer's kvctl must not find the clusters of tests.
+                // Neither the developer's kvctl nor a test in another JVM may find this cluster.
                 "XDG_STATE_HOME",
-                Path.of("target/state").toAbsolutePath().toString());
+                Path.of("target/state-" + ProcessHandle.current().pid())
+                        .toAbsolutePath()
+                        .toString());
         String patient = words.matches("dev (up|start|add|heal)\\b.*") ? words + " --wait " + PATIENCE : words;
         String ports = words.startsWith("dev up") && !Files.exists(cluster()) ? " " + DevPorts.ownOption() : "";
         return InProcessKvctl.run(path, variables, (patient + ports).split(" "));
