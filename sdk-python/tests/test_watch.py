@@ -57,6 +57,8 @@ class SeparatorTest(VirtualTestCase):
 
     async def test_a_ring_that_another_call_has_fetched_meanwhile_is_not_enough(self) -> None:
         await self.serve_pages()
-        self.later(0.0025, self.create, "default")
-        keys = await asyncio.gather(*(self.partition_key(bucket.watch()) for bucket in (self.profiles, self.default)))
-        self.assertEqual(keys, [None, "a"])
+        self.later(0.0035, self.create, "default")  # This is after the second fetch, which begins while the last watch waits.
+        others = asyncio.gather(*(self.partition_key(self.profiles.watch()) for _ in range(2)))
+        await asyncio.sleep(0.0002)
+        self.assertEqual(await self.partition_key(self.default.watch()), "a")
+        self.assertEqual(await others, [None, None])
