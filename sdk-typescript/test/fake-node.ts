@@ -60,6 +60,8 @@ export class FakeNode extends EventEmitter {
   scans = 0;
   withholdsPages = false;
   refusesTopology = false;
+  /** Runs when a topology is on its way to the client. */
+  afterTopology = () => {};
   /** Every scan returns these keys, on one page. */
   keys: Buffer[] = [];
   /** Queries get these pages in turn, and then the status of an unknown method. */
@@ -101,8 +103,10 @@ export class FakeNode extends EventEmitter {
     const server = new grpc.Server();
     context.after(() => server.forceShutdown());
     server.addService(stubs['quorate.kv.v1.TopologyService'] as grpc.ServiceDefinition, {
-      getTopology: (_: unknown, answer: grpc.sendUnaryData<object>) =>
-        answer(this.refusesTopology ? { code: grpc.status.UNAVAILABLE } : null, { topology: this.topology }),
+      getTopology: (_: unknown, answer: grpc.sendUnaryData<object>) => {
+        answer(this.refusesTopology ? { code: grpc.status.UNAVAILABLE } : null, { topology: this.topology });
+        this.afterTopology();
+      },
     });
     server.addService(stubs['quorate.kv.v1.KvService'] as grpc.ServiceDefinition, {
       pipeline: (stream: Stream) => this.serve(stream),

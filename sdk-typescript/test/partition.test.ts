@@ -91,6 +91,19 @@ void test('a value that changes while the client looks for the separator is stor
   assert.equal(writes[0]?.value?.toString(), 'first');
 });
 
+void test('a ring that was on its way hides no new bucket', async (context) => {
+  const { node, client, room } = await partitioned(context);
+  await room.key(1);
+  const inNewBucket = client.bucket('new', bytes).partition('a');
+  let later: Promise<unknown> | undefined;
+  node.afterTopology = () => {
+    node.topology = { ...node.topology, buckets: [{ name: 'new', id: 5, separator: Buffer.from('/') }] };
+    later ??= inNewBucket.key(1);
+  };
+  await assert.rejects(inNewBucket.key(1), { reason: 'BUCKET_NOT_FOUND' });
+  assert.deepEqual(await later, keyOf(1));
+});
+
 void test('a put does not overtake those that have waited for the ring', async (context) => {
   const { bucket, writes } = await partitioned(context);
   const last = bucket

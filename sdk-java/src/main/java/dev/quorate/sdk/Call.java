@@ -98,6 +98,9 @@ abstract class Call<A> implements Runnable {
     /** A node has sent or confirmed the topology while this call waited. */
     boolean topologyRefreshed;
 
+    /** False while it waits for a topology that was requested before it came. */
+    boolean precedesTopologyRequest;
+
     /** Null if the nodes check the bucket's type. Set before the call is submitted. */
     @Nullable
     TypeDemand demand;

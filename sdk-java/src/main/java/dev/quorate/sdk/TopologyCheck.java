@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps calls from a cluster whose level is too low for them: nodes of earlier releases ignore the fields that they do not know, and would
- * store a value without its expiry or condition. The known level may be out of date, so such calls first wait for the present topology, all
- * for the same request. Confined to the client's loop.
+ * store a value without its expiry or condition. The known level may be out of date, so such calls first wait for the present topology. Those that
+ * began before a request share it. Confined to the client's loop.
  */
 final class TopologyCheck {
     static final int LIFECYCLE_LEVEL = 3;
@@ -52,6 +52,7 @@ final class TopologyCheck {
         if (open == null) {
             Request request = new Request(node, node.isConnected(), call.engine.nanos());
             open = request;
+            call.precedesTopologyRequest = true;
             // Half of the remaining time: if the node is silent, another one gets the rest.
             cluster.fetcher()
                     .fetch(node, (call.deadlineNanos - request.sentAtNanos) / 2, failure -> answered(request, failure));
@@ -83,7 +84,8 @@ final class TopologyCheck {
         }
         dispatchAll(call -> {
             if (failure == null) {
-                call.topologyRefreshed = true;
+                // The answer may lack what a later caller has just created.
+                call.topologyRefreshed = call.precedesTopologyRequest;
             } else {
                 call.addFailureAt(request.node, request.wasConnected, failure);
             }
@@ -97,6 +99,7 @@ final class TopologyCheck {
         for (Call<?> call : calls) {
             if (call.stage == Call.Stage.REFRESH) { // else it has ended meanwhile
                 prepare.accept(call);
+                call.precedesTopologyRequest = true;
                 dispatch.accept(call);
             }
         }

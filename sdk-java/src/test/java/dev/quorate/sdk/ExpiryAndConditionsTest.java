@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -224,6 +225,25 @@ class ExpiryAndConditionsTest {
                 .join();
 
         assertThat(node.count("put")).isEqualTo(3);
+    }
+
+    @Test
+    void aTopologyThatWasOnItsWayHidesNoUpgrade() {
+        connect(2);
+        bucket.put("k", "v");
+        int asked = node.topologiesAsked.get();
+        node.tellsTopologyAfter = new CompletableFuture<>();
+        var early = bucket.putAsync(new byte[] {1}, "v", EXPIRING);
+        await().until(() -> node.topologiesAsked.get() > asked);
+        cluster.level = 3;
+        cluster.epoch++;
+
+        var late = bucket.putAsync(new byte[] {2}, "v", EXPIRING);
+        node.tellsTopologyAfter.complete(null);
+
+        late.join();
+        assertThat(early).isDone();
+        assertThat(last().getPut().getKey().toByteArray()).containsExactly(2);
     }
 
     @Test

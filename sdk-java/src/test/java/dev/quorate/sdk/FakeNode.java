@@ -771,16 +771,14 @@ final class FakeNode {
     private final class FakeTopologyService extends TopologyServiceGrpc.TopologyServiceImplBase {
         @Override
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> response) {
-            topologiesAsked.incrementAndGet();
-            if (starting) {
-                response.onError(StatusProto.toStatusException(STARTING));
-                return;
-            }
             GetTopologyResponse.Builder answer = GetTopologyResponse.newBuilder();
             if (greets && request.getKnownEpoch() != cluster.epoch) {
                 answer.setTopology(cluster.topology());
             }
-            if (greets) {
+            topologiesAsked.incrementAndGet();
+            if (starting) {
+                response.onError(StatusProto.toStatusException(STARTING));
+            } else if (greets) {
                 var unused = tellsTopologyAfter.thenRun(() -> {
                     response.onNext(answer.build());
                     response.onCompleted();
