@@ -51,11 +51,11 @@ final class SoleWrites {
     /** Why a machine without a member has to stay; empty if it may go. */
     Optional<String> objectionToRelease(Look look, Action.Release release) {
         Machine machine = release.machine();
-        // A replaced node returns under a new id, and is dropped with its rescued writes if it dies before its join.
+        // A replaced node returns under a new id, and is dropped with its rescued writes whenever it dies before its
+        // join.
         List<Member> latest = look.members().stream()
                 .filter(member -> Look.isOn(machine, member))
                 .sorted(Comparator.comparingInt(Look::number).reversed())
-                .limit(2)
                 .toList();
         if (latest.stream().noneMatch(SoleWrites::isRemoved)) {
             return Optional.empty();
@@ -68,16 +68,20 @@ final class SoleWrites {
                             + " has acknowledged writes that no other node may have. Let it reach its peers again, or release it yourself");
         }
         boolean leftWithoutAny = !isRemoved(last) && lastAnswers.containsKey(last.getId());
-        if (answers || leftWithoutAny || machine.ended() || release.failed()) {
+        if (answers || leftWithoutAny || release.failed()) {
             return Optional.empty();
         }
-        return objectionToSilence(last, look.now());
+        return objectionToSilence(machine, last, look.now());
     }
 
-    /** A cut line looks like a dead machine, so only an operator can accept the loss of that disk. */
-    private Optional<String> objectionToSilence(Member silent, Instant now) {
-        String doubt = silent.getId()
-                + " does not answer, and may have writes that no other node has. If its disk is lost, release it yourself";
+    /** A cut line looks like a dead machine, and a node that has ended may start again. So only an operator can accept the loss of that disk. */
+    private Optional<String> objectionToSilence(Machine machine, Member silent, Instant now) {
+        String doubt = machine.ended()
+                ? silent.getId()
+                        + " has ended, and may have writes that no other node has. Rescue them with 'kvctl dev start "
+                        + machine.name() + "'. To give them up, run 'kvctl dev remove " + machine.name() + " --dead'"
+                : silent.getId()
+                        + " does not answer, and may have writes that no other node has. If its disk is lost, release it yourself";
         Duration limit = timing.silenceBeforeRelease();
         if (limit == null) {
             return Optional.of(doubt + ", or set --release-silent-after");

@@ -6,6 +6,7 @@ import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.HoldReason;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -73,6 +74,7 @@ final class Vacancies {
                 .orElse(null);
         // Names are used again, so the former member may have been on an earlier machine.
         boolean mayBeItsOwn = former != null && Look.number(former) > seen.membersBefore();
+        mayBeItsOwn |= overdue && mayBeBackWithReplacedDisk(machine);
         if (former != null && (seen.lastMember() > 0 || mayBeItsOwn && (overdue || !wantsMore))) {
             return afterMember(machine, former);
         }
@@ -107,6 +109,21 @@ final class Vacancies {
                         ? "its node ended before it joined"
                         : "no node has joined from it within "
                                 + Quantities.duration(timing.patience().toMillis()));
+    }
+
+    /**
+     * A provider may leave a stopped machine out of its list for a while, so only the time of the order shows that a machine is new. A series has no gaps, and
+     * keeps the volumes of released machines.
+     */
+    private boolean mayBeBackWithReplacedDisk(Machine machine) {
+        Instant since = machine.since();
+        boolean isNew = since != null
+                && since.plus(timing.patience()).isAfter(memory.of(machine).first());
+        return !isNew
+                && !look.inventory().series().containsKey(machine.rack())
+                && look.members().stream()
+                        .anyMatch(member ->
+                                member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED && Look.isOn(machine, member));
     }
 
     private Action afterMember(Machine machine, Member former) {

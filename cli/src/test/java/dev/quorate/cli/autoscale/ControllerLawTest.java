@@ -1,12 +1,15 @@
 package dev.quorate.cli.autoscale;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import java.time.Duration;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two controllers in virtual time. Each may be killed before any call, or stall there while the other one goes on; machines fail, and new nodes die. */
 class ControllerLawTest {
+    private static final String KEPT = "the machines that are kept";
     private static final Timing USUAL = new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
     @Test
@@ -121,6 +125,65 @@ class ControllerLawTest {
 
         assertThat(world.machines).hasSize(4);
         assertThat(world.log.toString()).contains("m3 stays: n5 does not answer");
+    }
+
+    @Test
+    void aReplacedNodeWhoseProcessHasEndedKeepsItsDisk() {
+        World world = new World(0);
+        world.faulty = false;
+        Machine ended = new Machine("ended", "ended", "rack1", world.cluster.now, true);
+        world.machines.add(ended);
+        world.cluster.add(ended.host(), MemberStatus.MEMBER_STATUS_REMOVED).died = world.cluster.now;
+
+        world.runFor(Duration.ofMinutes(20));
+        assertThat(world.machines).as(KEPT).contains(ended);
+        assertThat(world.log.toString()).contains("kvctl dev start ended", "kvctl dev remove ended --dead");
+
+        world.skip(Duration.ofDays(1));
+        assertThat(world.machines).hasSize(3);
+    }
+
+    @Test
+    void aMachineThatReturnsAndDiesSeveralTimesStaysToo() {
+        World world = new World(0);
+        world.faulty = false;
+        Machine machine = world.make();
+        world.cluster.add(machine.host(), MemberStatus.MEMBER_STATUS_REMOVED);
+        world.cluster.add(machine.host(), MemberStatus.MEMBER_STATUS_LEFT);
+        world.cluster.add(machine.host(), MemberStatus.MEMBER_STATUS_JOINING).died = world.cluster.now;
+
+        world.runFor(Duration.ofMinutes(20));
+
+        assertThat(world.machines).as(KEPT).contains(machine);
+    }
+
+    @Test
+    void aMachineThatWasMissingFromTheListIsNotTakenForAFailedOrder() {
+        World world = new World(0);
+        world.faulty = false;
+        Machine old = new Machine("old", "old", "rack1", world.cluster.now, false);
+        Machine undated = new Machine("undated", "undated", "rack1", null, false);
+        for (String host : List.of("old", "undated", "reused")) {
+            world.cluster.add(host, MemberStatus.MEMBER_STATUS_REMOVED).died = world.cluster.now;
+        }
+        world.runFor(Duration.ofMinutes(20));
+
+        Machine ordered = new Machine("ordered", "reused", "rack1", world.cluster.now, false);
+        world.machines.addAll(List.of(old, undated, ordered));
+        world.runFor(Duration.ofMinutes(20));
+
+        assertThat(world.machines).as(KEPT).contains(old, undated).doesNotContain(ordered);
+    }
+
+    @Test
+    @WithMistakes
+    void eachEarlyReleaseIsCaught() {
+        Map.<String, Runnable>of(
+                        "AN_ENDED_NODE_IS_RELEASED", this::aReplacedNodeWhoseProcessHasEndedKeepsItsDisk,
+                        "ONLY_ONE_RETURN_COUNTS", this::aMachineThatReturnsAndDiesSeveralTimesStaysToo,
+                        "NEWLY_LISTED_MEANS_NEW", this::aMachineThatWasMissingFromTheListIsNotTakenForAFailedOrder)
+                .forEach((mistake, test) -> Planted.during(
+                        mistake, () -> assertThatThrownBy(test::run).hasMessageContaining(KEPT)));
     }
 
     @Test
