@@ -100,8 +100,10 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
 
     @Override
     public GetPlanResponse plan(List<StagedChange> changes) {
-        GetPlanRequest request =
-                GetPlanRequest.newBuilder().addAllChanges(changes).build();
+        GetPlanRequest request = GetPlanRequest.newBuilder()
+                .addAllChanges(changes)
+                .setKeepSpread(true)
+                .build();
         return admin().call(stubs -> stubs.cluster().getPlan(request));
     }
 
@@ -109,6 +111,7 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
     public void commit(String planId, List<StagedChange> changes) {
         CommitPlanRequest request = CommitPlanRequest.newBuilder()
                 .setPlanId(planId)
+                .setKeepSpread(true)
                 .addAllChanges(changes)
                 .build();
         admin().change(stubs -> stubs.cluster().commitPlan(request));

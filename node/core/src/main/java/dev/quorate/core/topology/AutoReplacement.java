@@ -129,7 +129,7 @@ final class AutoReplacement {
     private TriedPlan replace(RingState base, NodeId member) {
         SortedMap<NodeId, StagedChange> replacement = new TreeMap<>();
         replacement.put(member, new StagedChange.Replace(null, false));
-        Step step = planner.commit(base, scopes.apply(replacement));
+        Step step = planner.commit(base, scopes.apply(replacement).keepingSpread());
         if (step instanceof Step.To to) {
             if (to.next().moves().stream().anyMatch(move -> to.next().isVacant(move.to()))) {
                 return new TriedPlan(null, "a vacant member would have to take some of its slots");

@@ -102,7 +102,7 @@ final class PlanDraft {
             why = GrowthPlanning.objection(draft, buckets);
         }
         if (why == null) {
-            why = draft.place();
+            why = draft.place(scope.keepsSpread());
         }
         return why == null ? new Drafting.Drafted(draft) : new Drafting.Impossible(why);
     }
@@ -223,7 +223,7 @@ final class PlanDraft {
         return change instanceof StagedChange.Replace ? NodeStatus.REMOVED : status;
     }
 
-    private static Rejection impossible(String because) {
+    static Rejection impossible(String because) {
         return Rejection.of(Rejection.Reason.PLAN_IMPOSSIBLE).with("because", because);
     }
 
@@ -238,7 +238,7 @@ final class PlanDraft {
         return members;
     }
 
-    private @Nullable Rejection place() {
+    private @Nullable Rejection place(boolean keepsSpread) {
         SlotTable table = ring.table();
         List<Member> owners = members(NodeStatus.NORMAL);
         long hosts = hosts(owners);
@@ -268,7 +268,8 @@ final class PlanDraft {
                             draining,
                             down,
                             table.width(),
-                            ring.allows(Feature.DATACENTERS_APART));
+                            ring.allows(Feature.DATACENTERS_APART),
+                            keepsSpread);
         } catch (IllegalArgumentException contradiction) {
             return impossible(String.valueOf(contradiction.getMessage()));
         }

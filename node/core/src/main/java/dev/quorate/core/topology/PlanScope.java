@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param isDown whether the members agree that one of them does not run
  * @param disks of the members whose sizes are known
  * @param reports say which owners can restore the slots of a dead node
+ * @param keepsSpread whether the racks and datacenters of each slot come before even shares (rules.md Y14)
  */
 public record PlanScope(
         SortedMap<NodeId, StagedChange> beside,
         Predicate<NodeId> isDown,
         SortedMap<NodeId, DiskUse> disks,
-        DiskReports reports) {
+        DiskReports reports,
+        boolean keepsSpread) {
     /** All staged changes, and no others. */
     public static final PlanScope STAGED = new PlanScope(Collections.emptySortedMap(), node -> false);
 
@@ -45,11 +47,16 @@ public record PlanScope(
     /** A scope in which each member that runs has its data. */
     public PlanScope(
             SortedMap<NodeId, StagedChange> beside, Predicate<NodeId> isDown, SortedMap<NodeId, DiskUse> disks) {
-        this(beside, isDown, disks, DiskReports.NOT_ASKED);
+        this(beside, isDown, disks, DiskReports.NOT_ASKED, false);
     }
 
     public PlanScope with(DiskReports answered) {
-        return new PlanScope(beside, isDown, disks, answered);
+        return new PlanScope(beside, isDown, disks, answered, keepsSpread);
+    }
+
+    /** For a plan that no operator checks. */
+    public PlanScope keepingSpread() {
+        return new PlanScope(beside, isDown, disks, reports, true);
     }
 
     /** Whether the plan would give up a disk. */
@@ -59,7 +66,7 @@ public record PlanScope(
 
     /** For an operator who overrides the limit of the disks. The id of the plan stays the same. */
     public PlanScope ignoringDisks() {
-        return new PlanScope(beside, isDown).with(reports);
+        return new PlanScope(beside, isDown, Collections.emptySortedMap(), reports, keepsSpread);
     }
 
     /** Why a change of the request cannot be made to this ring; null if all can. */

@@ -67,7 +67,12 @@ final class Planner {
     }
 
     Change commit(long planId, PlanScope scope) {
-        return ring -> commit(ring, scope, OptionalLong.of(planId));
+        return ring -> {
+            Step step = commit(ring, scope, OptionalLong.of(planId));
+            String lost =
+                    scope.keepsSpread() && step instanceof Step.To to ? Spread.reachedAndLostBy(ring, to.next()) : "";
+            return lost.isEmpty() ? step : new Step.Not(PlanDraft.impossible(lost));
+        };
     }
 
     private Step commit(RingState ring, PlanScope scope, OptionalLong planId) {

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /** Compares over how many datacenters and racks two rings spread each slot, once their moves are complete (rules.md Y14). Pure. */
 final class Spread {
@@ -14,13 +16,26 @@ final class Spread {
 
     /** What a slot would lose by the change, as a clause; empty if none loses anything. */
     static String lostBy(RingState before, RingState after) {
+        return lostBy(before, after, slot -> finalOwners(before, slot));
+    }
+
+    /** The same without what a slot would only gain by unfinished moves, which never end if their receiver has died. */
+    static String reachedAndLostBy(RingState before, RingState after) {
+        return lostBy(before, after, slot -> placements(before, before.table().owners(slot)));
+    }
+
+    /** @param enough by slot, further owners whose spread is good enough */
+    private static String lostBy(RingState before, RingState after, IntFunction<List<Member>> enough) {
         for (int slot = 0; slot < before.table().slots(); slot++) {
             List<Member> had = finalOwners(before, slot);
             List<Member> gets = finalOwners(after, slot);
-            if (count(gets, Member::datacenter) < count(had, Member::datacenter)) {
+            List<Member> suffice = enough.apply(slot);
+            Predicate<Function<Member, String>> loses =
+                    label -> count(gets, label) < Math.min(count(had, label), count(suffice, label));
+            if (loses.test(Member::datacenter)) {
                 return "slot " + slot + " would be in fewer datacenters";
             }
-            if (count(gets, Spread::rack) < count(had, Spread::rack)) {
+            if (loses.test(Spread::rack)) {
                 return "slot " + slot + " would be in fewer racks";
             }
         }
@@ -46,6 +61,10 @@ final class Spread {
     private static List<Member> finalOwners(RingState ring, int slot) {
         List<NodeId> row = new ArrayList<>(ring.table().owners(slot));
         ring.movesOf(slot).forEach(move -> row.set(move.position(), move.to()));
+        return placements(ring, row);
+    }
+
+    private static List<Member> placements(RingState ring, List<NodeId> row) {
         return row.stream()
                 .map(owner -> Objects.requireNonNull(ring.node(owner)).placement())
                 .toList();

@@ -121,6 +121,35 @@ final class AutoscaleServiceTest {
                 .isEqualTo(MemberStatus.MEMBER_STATUS_LEFT);
     }
 
+    @Test
+    void aCommitThatHasToKeepTheSpreadCostsNoRack() throws Exception {
+        start(2);
+        nodes.awaitReady();
+        relabel("n1", "a", true);
+        relabel("n2", "b", true);
+
+        assertThatThrownBy(() -> relabel("n2", "a", true)).hasMessageContaining("would be in fewer racks");
+        relabel("n2", "a", false);
+    }
+
+    private void relabel(String node, String rack, boolean keepSpread) {
+        StagedChange change = StagedChange.newBuilder()
+                .setNode(node)
+                .setRelabel(StagedChange.Relabel.newBuilder().setRack(rack))
+                .build();
+        GetPlanResponse plan = cluster()
+                .getPlan(GetPlanRequest.newBuilder()
+                        .addChanges(change)
+                        .setKeepSpread(keepSpread)
+                        .build());
+        cluster()
+                .commitPlan(CommitPlanRequest.newBuilder()
+                        .setPlanId(plan.getPlanId())
+                        .addChanges(change)
+                        .setKeepSpread(keepSpread)
+                        .build());
+    }
+
     private static AutoscaleSettings.Reservation reservation(int count, Timestamp end) {
         return AutoscaleSettings.Reservation.newBuilder()
                 .setNodes(count)

@@ -113,6 +113,25 @@ class AutoReplacementTest {
     }
 
     @Test
+    void withFourReplicasItsSlotsGoWhereTheyKeepTheirRacks() {
+        replicas = 4;
+        cluster("a", "b", "c", "a", "b", "c");
+
+        assertThat(choice().remedy().reason()).isEmpty();
+        assertThat(choice().next().statusOf(DEAD)).isEqualTo(NodeStatus.REMOVED);
+        assertThat(Spread.lostBy(ring, choice().next())).isEmpty();
+    }
+
+    @Test
+    @WithMistakes
+    void evenSharesWouldHoldUpThatReplacement() {
+        Planted.during(
+                "Y14_SHARES_COME_FIRST",
+                () -> assertThatThrownBy(this::withFourReplicasItsSlotsGoWhereTheyKeepTheirRacks)
+                        .hasMessageContaining("fewer racks"));
+    }
+
+    @Test
     void aRackIsNotNeededIfEnoughOthersRemain() {
         cluster("a", "b", "c", "d");
 

@@ -374,7 +374,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             Answers.invalid(observer, "explain", unreadable.getMessage());
             return;
         }
-        withScope(request.getChangesList(), observer, scope -> plan(scope, explain, observer));
+        withScope(request.getChangesList(), request.getKeepSpread(), observer, scope -> plan(scope, explain, observer));
     }
 
     private void plan(PlanScope scope, @Nullable NodeId explain, StreamObserver<GetPlanResponse> observer) {
@@ -405,7 +405,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setMoves(ring.moves().size())
                 .build();
         long deadlineNanos = core.whole().clock().nanos() + Answers.patience().toNanos();
-        withScope(request.getChangesList(), observer, scope -> {
+        withScope(request.getChangesList(), request.getKeepSpread(), observer, scope -> {
             PlanScope heeded = request.getIgnoreDiskLimit() ? scope.ignoringDisks() : scope;
             Duration left = core.shard().replica().node().timeUntil(deadlineNanos);
             topology.commit(planId, heeded, left, Answers.onceCommitted(observer, response));
@@ -415,6 +415,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
     /** Answers the call itself if the changes are invalid. */
     private void withScope(
             List<dev.quorate.proto.admin.v1.StagedChange> changes,
+            boolean keepSpread,
             StreamObserver<?> observer,
             Consumer<PlanScope> then) {
         SortedMap<NodeId, StagedChange> beside;
@@ -424,7 +425,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             Answers.invalid(observer, "changes", unreadable.getMessage());
             return;
         }
-        core.whole().askForPlanScope(beside, then);
+        core.whole().askForPlanScope(beside, scope -> then.accept(keepSpread ? scope.keepingSpread() : scope));
     }
 
     @Override
