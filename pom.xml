@@ -612,7 +612,7 @@
           -Dautoscale.full=true -Dbackup.full=true -Dlifecycle.full=true -Dlifecycle.soak=true -Dlinks.full=true -Dsdk.full=true
           -Dchanges.full=true -Dgrowth.full=true -Dredis.full=true -Dlinearizability.operations=1000000 -Dimport.rows=1000000
           -Dkubernetes.full=true -Dbulk.full=true -Dbucket.neighbours=10000000 -Dconversion.seeds=5 -Dquery.tombstones=1000000
-          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dbudgets.full=true
+          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dbudgets.full=true -Dupgrade.full=true
         </test.sizes>
       </properties>
     </profile>

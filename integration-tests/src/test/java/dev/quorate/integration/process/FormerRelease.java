@@ -29,7 +29,9 @@ public enum FormerRelease {
     WITHOUT_TYPES,
     /** Version 1.0.0, which has no separators. Its nodes answer no pings and announce no shares. */
     WITHOUT_SHARES,
-    /** The release before this one. Its nodes tell no time, and ignore the windows of attempts. */
+    /** Version 1.1.0. Its nodes tell no time, and ignore the windows of attempts. */
+    WITHOUT_WINDOWS,
+    /** The release before this one. */
     PREVIOUS;
 
     private static final Path REPOSITORY =

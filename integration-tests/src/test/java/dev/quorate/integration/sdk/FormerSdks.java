@@ -14,9 +14,10 @@ import javax.tools.ToolProvider;
  * the tools of today's SDK.
  *
  * @param folder has the sources, in the {@link ToolCache}
+ * @param errors the page with the table of reasons
  * @param work gets what is not cached
  */
-public record FormerSdks(Path folder, Path suite, Path work) {
+public record FormerSdks(Path folder, Path suite, Path errors, Path work) {
     /** These expect wrong results: that a plain put leaves a sibling, or that an update succeeds although its first write may return. */
     private static final Set<String> CORRECTED = Set.of(
             "A put replaces the client's own last write, and not what others wrote since",
@@ -27,17 +28,19 @@ public record FormerSdks(Path folder, Path suite, Path work) {
 
     public static FormerSdks unpack(FormerRelease release, Path work) throws IOException, InterruptedException {
         String suite = release == FormerRelease.WITHOUT_TYPES ? "sdk-conformance" : "integration-tests/sdk-conformance";
+        String errors =
+                release.compareTo(FormerRelease.WITHOUT_WINDOWS) <= 0 ? "docs/errors.md" : "docs/reference/errors.md";
         Path folder = ToolCache.folderOf(
                 "former-sdks",
                 List.of(release.name(), Files.readString(Sdk.REPOSITORY.resolve("integration-tests/upgrade-from"))),
                 empty -> release.unpack(
-                        empty, "sdk-python", "sdk-go", "sdk-typescript", "sdk-java/src/main", suite, "docs/errors.md"));
-        return new FormerSdks(folder, folder.resolve(suite), Files.createDirectories(work));
+                        empty, "sdk-python", "sdk-go", "sdk-typescript", "sdk-java/src/main", suite, errors));
+        return new FormerSdks(folder, folder.resolve(suite), folder.resolve(errors), Files.createDirectories(work));
     }
 
     /** Those of that release that leave the nodes running. */
     List<Situation> situations() throws IOException {
-        return Situation.in(suite.resolve("situations.txt"), folder.resolve("docs/errors.md")).stream()
+        return Situation.in(suite.resolve("situations.txt"), errors).stream()
                 .filter(situation -> !situation.disturbsNodes() && !CORRECTED.contains(situation.name()))
                 .map(situation -> situation.with(lines -> lines.map(FormerSdks::forToday)))
                 .toList();

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,9 +57,21 @@ final class FormerSdksIT {
     }
 
     @TestFactory
+    @EnabledIfSystemProperty(
+            named = "upgrade.full",
+            matches = "true",
+            disabledReason = "the releases before and after it are tested; set -Dupgrade.full=true")
+    Stream<DynamicTest> theSdksWithoutWindowsWorkWithTheseNodes() throws Exception {
+        return quickSituationsOf(FormerSdks.unpack(FormerRelease.WITHOUT_WINDOWS, folder.resolve("without-windows")));
+    }
+
+    @TestFactory
     Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
-        FormerSdks previous = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous"));
-        Stream<Situation> situations = previous.situations().stream().filter(Situation::meetsThePreviousRelease);
-        return SituationTests.of(situations, previous.allSdks(), nodes);
+        return quickSituationsOf(FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous")));
+    }
+
+    private Stream<DynamicTest> quickSituationsOf(FormerSdks former) throws Exception {
+        Stream<Situation> situations = former.situations().stream().filter(Situation::meetsThePreviousRelease);
+        return SituationTests.of(situations, former.allSdks(), nodes);
     }
 }

@@ -145,7 +145,7 @@ record Situation(String name, List<Line> lines) {
         return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
     }
 
-    /** Groups are the same in both releases, whereas repeated writes have windows only in this one. */
+    /** Groups are the same in both releases, whereas their SDKs repeat writes differently. */
     boolean meetsThePreviousRelease() {
         return (isQuickAndDirect() && !name.startsWith("Groups:")) || name.equals(REPEATED_WRITES);
     }

@@ -75,6 +75,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -194,17 +195,28 @@ final class RollingUpgradeIT {
         }
     }
 
-    /**
-     * The cluster has TLS, a user, two event loops, all bucket types and a gateway of its release. The writes of latest values and sets have windows at the
-     * new nodes, and none at the others.
-     */
+    /** The writes of latest values and sets have windows at the new nodes, and none at the others. */
+    @Test
+    @EnabledIfSystemProperty(
+            named = "upgrade.full",
+            matches = "true",
+            disabledReason = "the releases before and after it are tested; set -Dupgrade.full=true")
+    void aClusterOfTheReleaseWithoutWindowsGoesForwardAndBack() throws Exception {
+        goForwardAndBackWithAGateway("upgrade from the release without windows", FormerRelease.WITHOUT_WINDOWS);
+    }
+
     @Test
     void aClusterOfThePreviousReleaseGoesForwardAndBack() throws Exception {
-        String previous = FormerRelease.PREVIOUS.classPath();
-        List<String> previousKvctl = GatewayWrites.kvctlOfThePreviousRelease();
+        goForwardAndBackWithAGateway("upgrade from the previous release", FormerRelease.PREVIOUS);
+    }
+
+    /** The cluster has TLS, a user, two event loops, all bucket types and a gateway of its release. */
+    private void goForwardAndBackWithAGateway(String name, FormerRelease release) throws Exception {
+        String previous = release.classPath();
+        List<String> previousKvctl = GatewayWrites.kvctlOf(release);
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
         cluster.nodes().forEach(node -> node.install(previous));
-        try (Trial trial = Trial.start("upgrade from the previous release", cluster, 2);
+        try (Trial trial = Trial.start(name, cluster, 2);
                 QuorateClient client = cluster.client();
                 GatewayWrites redis = new GatewayWrites(trial, folder)) {
             TypedWrites.createBuckets(cluster);
@@ -526,25 +538,28 @@ final class RollingUpgradeIT {
         }
 
         /** The build of a former release has only the node. So this compiles the rest once, with today's libraries where the node has none. */
-        static List<String> kvctlOfThePreviousRelease() throws IOException, InterruptedException {
+        static List<String> kvctlOf(FormerRelease release) throws IOException, InterruptedException {
             String libraries = Stream.concat(
-                            Stream.of(FormerRelease.PREVIOUS.classPath()),
+                            Stream.of(release.classPath()),
                             Stream.of(Programs.THIS_RELEASE.split(File.pathSeparator))
                                     .filter(entry -> new File(entry).getName().matches("(?!quorate-).*\\.jar")))
                     .collect(Collectors.joining(File.pathSeparator));
             List<String> versions = List.of(
+                    release.name(),
                     Files.readString(ThisRelease.CHECKOUT.resolve("integration-tests/upgrade-from")),
                     Runtime.version().toString());
-            Path classes = ToolCache.folderOf("previous-kvctl", versions, empty -> compileKvctl(empty, libraries));
+            Path classes =
+                    ToolCache.folderOf("previous-kvctl", versions, empty -> compileKvctl(release, empty, libraries));
             // With the node's options, and so with its class archive.
             return Programs.kvnodeOf(libraries + File.pathSeparator + classes).stream()
                     .map(word -> word.equals(Kvnode.class.getName()) ? Kvctl.class.getName() : word)
                     .toList();
         }
 
-        private static void compileKvctl(Path into, String libraries) throws IOException, InterruptedException {
+        private static void compileKvctl(FormerRelease release, Path into, String libraries)
+                throws IOException, InterruptedException {
             String[] roots = {"cli/src/main/java", "redis/src/main/java", "sdk-java/src/main/java"};
-            FormerRelease.PREVIOUS.unpack(into, roots);
+            release.unpack(into, roots);
             String sources =
                     Stream.of(roots).map(root -> into + "/" + root).collect(Collectors.joining(File.pathSeparator));
             String main = into + "/cli/src/main/java/dev/quorate/cli/Kvctl.java";
