@@ -56,7 +56,7 @@ public final class AcceptLossCommand extends KvctlCommand {
             printJson(json);
         } else if (Losses.isAny(accepted)) {
             say(node + " has given up the only copy of " + Losses.text(accepted));
-            say("next: bring back the missing keys from a backup, as docs/concepts/repair.md describes");
+            say("next: bring back the missing keys from a backup, as docs/operate/backup.md describes");
         } else {
             say(node + " knows of no lost keys; nothing was changed");
         }
