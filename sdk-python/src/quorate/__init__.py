@@ -24,7 +24,7 @@ from ._scan import AsyncScan, Scan
 from ._update import DELETE
 from ._watch import AsyncWatch, Watch, WatchPage
 
-__version__ = "1.2.0"
+__version__ = "1.3.0"
 __all__ = [
     "BYTES",
     "COUNTER",
