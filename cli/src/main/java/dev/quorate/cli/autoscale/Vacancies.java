@@ -102,6 +102,11 @@ final class Vacancies {
                     + ", but it may hold one that is on no listed machine: " + String.join(", ", unplaced)
                     + ". Correct its host, or release it yourself");
         }
+        if (lostItsMemberUnderAnotherHost(machine)) {
+            return new Action.Wait(
+                    machine.name() + " stays: its node was replaced under another host than " + machine.host()
+                            + ", and may have writes that no other node has. Correct its host, or release it yourself");
+        }
         return new Action.Release(
                 machine,
                 true,
@@ -124,6 +129,13 @@ final class Vacancies {
                 && look.members().stream()
                         .anyMatch(member ->
                                 member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED && Look.isOn(machine, member));
+    }
+
+    private boolean lostItsMemberUnderAnotherHost(Machine machine) {
+        return look.members().stream()
+                .anyMatch(member -> Look.number(member) == memory.of(machine).lastMember()
+                        && member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED
+                        && look.machineOf(member).isEmpty());
     }
 
     private Action afterMember(Machine machine, Member former) {

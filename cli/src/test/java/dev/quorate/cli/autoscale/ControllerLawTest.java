@@ -176,12 +176,33 @@ class ControllerLawTest {
     }
 
     @Test
+    void aMachineWhoseHostNoLongerMatchesIsNotTakenForAFailedOrder() {
+        World world = new World(0);
+        world.faulty = false;
+        world.runFor(Duration.ofMinutes(1));
+        Machine first = world.machines.get(0);
+        Machine renamed = new Machine(first.name(), "renamed", first.rack(), first.since(), false);
+        world.machines.set(0, renamed);
+        world.cluster.nodes.get(0).status = MemberStatus.MEMBER_STATUS_REMOVED;
+        world.cluster.add(world.make().host(), MemberStatus.MEMBER_STATUS_NORMAL);
+
+        world.runFor(Duration.ofMinutes(20));
+
+        assertThat(world.machines).as(KEPT).contains(renamed);
+    }
+
+    @Test
     @WithMistakes
     void eachEarlyReleaseIsCaught() {
         Map.<String, Runnable>of(
-                        "AN_ENDED_NODE_IS_RELEASED", this::aReplacedNodeWhoseProcessHasEndedKeepsItsDisk,
-                        "ONLY_ONE_RETURN_COUNTS", this::aMachineThatReturnsAndDiesSeveralTimesStaysToo,
-                        "NEWLY_LISTED_MEANS_NEW", this::aMachineThatWasMissingFromTheListIsNotTakenForAFailedOrder)
+                        "AN_ENDED_NODE_IS_RELEASED",
+                        this::aReplacedNodeWhoseProcessHasEndedKeepsItsDisk,
+                        "ONLY_ONE_RETURN_COUNTS",
+                        this::aMachineThatReturnsAndDiesSeveralTimesStaysToo,
+                        "ONLY_THE_HOST_TELLS",
+                        this::aMachineWhoseHostNoLongerMatchesIsNotTakenForAFailedOrder,
+                        "NEWLY_LISTED_MEANS_NEW",
+                        this::aMachineThatWasMissingFromTheListIsNotTakenForAFailedOrder)
                 .forEach((mistake, test) -> Planted.during(
                         mistake, () -> assertThatThrownBy(test::run).hasMessageContaining(KEPT)));
     }
