@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Judges the machines of one rack that have no member: some still start, and the others are released. Pure. */
@@ -104,7 +105,7 @@ final class Vacancies {
         }
         if (lostItsMemberUnderAnotherHost(machine)) {
             return new Action.Wait(
-                    machine.name() + " stays: its node was replaced under another host than " + machine.host()
+                    machine.name() + " stays: its node may have been replaced under another host than " + machine.host()
                             + ", and may have writes that no other node has. Correct its host, or release it yourself");
         }
         return new Action.Release(
@@ -116,26 +117,30 @@ final class Vacancies {
                                 + Quantities.duration(timing.patience().toMillis()));
     }
 
-    /**
-     * A provider may leave a stopped machine out of its list for a while, so only the time of the order shows that a machine is new. A series has no gaps, and
-     * keeps the volumes of released machines.
-     */
+    /** A provider may leave a stopped machine out of its list for a while. */
     private boolean mayBeBackWithReplacedDisk(Machine machine) {
+        return mayHaveOldDisk(machine) && replaced().anyMatch(member -> Look.isOn(machine, member));
+    }
+
+    /** A machine that is older than this controller may have had any member. */
+    private boolean lostItsMemberUnderAnotherHost(Machine machine) {
+        Memory.Sighting seen = memory.of(machine);
+        boolean pastIsUnknown = seen.membersBefore() == 0 && mayHaveOldDisk(machine);
+        return replaced()
+                .filter(member -> look.machineOf(member).isEmpty())
+                .anyMatch(member -> pastIsUnknown || Look.number(member) == seen.lastMember());
+    }
+
+    /** Only the time of the order shows that a machine is new. A series has no gaps, and keeps the volumes of released machines. */
+    private boolean mayHaveOldDisk(Machine machine) {
         Instant since = machine.since();
         boolean isNew = since != null
                 && since.plus(timing.patience()).isAfter(memory.of(machine).first());
-        return !isNew
-                && !look.inventory().series().containsKey(machine.rack())
-                && look.members().stream()
-                        .anyMatch(member ->
-                                member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED && Look.isOn(machine, member));
+        return !isNew && !look.inventory().series().containsKey(machine.rack());
     }
 
-    private boolean lostItsMemberUnderAnotherHost(Machine machine) {
-        return look.members().stream()
-                .anyMatch(member -> Look.number(member) == memory.of(machine).lastMember()
-                        && member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED
-                        && look.machineOf(member).isEmpty());
+    private Stream<Member> replaced() {
+        return look.members().stream().filter(member -> member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED);
     }
 
     private Action afterMember(Machine machine, Member former) {

@@ -187,6 +187,8 @@ class ControllerLawTest {
         world.cluster.add(world.make().host(), MemberStatus.MEMBER_STATUS_NORMAL);
 
         world.runFor(Duration.ofMinutes(20));
+        world.copies[0] = null; // It starts again, without its memory.
+        world.runFor(Duration.ofMinutes(20));
 
         assertThat(world.machines).as(KEPT).contains(renamed);
     }
