@@ -42,13 +42,13 @@ class Application:
 
     def await_served(self) -> None:
         began = time.time()
-        self.space.until("the application is served", lambda: [call.result for call in self.calls(began)[-40:]] == ["ok"] * 40)
+        self.space.until("the application is served", lambda: [call.result for call in self.calls(began)[-120:]] == ["ok"] * 120)
 
     def figures(self, since: float) -> str:
         return str(dict(collections.Counter(call.result for call in self.calls(since))))
 
     def expect_unnoticed(self, since: float) -> str:
-        self.space.until("the application has made 200 calls", lambda: len(self.calls(since)) >= 200)
+        self.space.until("the application has made 300 calls", lambda: len(self.calls(since)) >= 300)
         calls = self.calls(since)
         failed = [call.result for call in calls if call.result != "ok"]
         few = sum(result not in LATE for result in failed) <= MOST_FAILURES and len(failed) < MOST_LATE_SHARE * len(calls)

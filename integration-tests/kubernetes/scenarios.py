@@ -152,7 +152,7 @@ def zone_fails(site: Chart) -> str:
     site.await_members(4)
     zones = [site.machines.labels[pod.machine][ZONE] for pod in site.nodes()]
     for pod, zone in zip(site.nodes(), zones, strict=True):
-        if zones.count(zone) == 2:
+        if zone == max(zones, key=zones.count):
             site.machines.power_off(pod.machine)
     remark = site.application.expect_unnoticed(time.time() + 20)
     site.machines.reset()
@@ -187,6 +187,8 @@ def scale_down(site: Chart) -> str:
     site.autoscale(5, 5)
     site.serve()
     began, claims = time.time(), site.claims()
+    site.space.expect_refusal(f"kubectl scale statefulset {site.name}-a {site.name}-b --replicas 1", "nodes.min")
+    expect(site.replicas() == [2, 2, 1], f"the zones have {site.replicas()} pods")
     expect_guards(site)
     site.autoscale(3, 3)
     site.await_members(3)
