@@ -91,6 +91,9 @@ def expect_guards(site: Chart) -> None:
     space.expect_refusal(f"{scale} 'spec: {{replicas: 1}}'", "nodes.min")
     space.shell(f"{scale} 'spec: {{replicas: 1}}' --as system:serviceaccount:{space.name}:{site.name}-controller")
     space.shell(f"{scale} 'spec: {{replicas: 0}}'")
+    delete = f"kubectl delete statefulset {site.name}-a --dry-run=server"
+    space.expect_refusal(f"{delete} --cascade=orphan", "volumes.enlargeTo")
+    space.shell(delete)
     patch = "kubectl patch --dry-run=server --type merge"
     space.expect_refusal(f"{patch} statefulset {site.name}-a -p 'spec: {{replicas: null}}'", "nodes.min")
     space.expect_refusal(f"{patch} statefulset {site.name}-a -p 'spec: {{updateStrategy: {{type: RollingUpdate}}}}'", "OnDelete")

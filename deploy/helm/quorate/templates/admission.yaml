@@ -26,6 +26,22 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: orphans.{{ $global }}
+spec:
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        operations: [DELETE]
+        resources: [statefulsets]
+        resourceNames: {{ include "quorate.statefulSets" . }}
+  validations:
+    - expression: oldObject.spec.replicas <= 1 || request.?options.?propagationPolicy.orValue('') != 'Orphan'
+      message: A new StatefulSet begins with one replica, and would stop the other pods. For larger volumes, set the chart's value volumes.enlargeTo.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: secrets.{{ $global }}
 spec:
   matchConstraints:
@@ -42,7 +58,7 @@ spec:
   validations:
     - expression: has(object.data) || !has(oldObject.data)
       message: This would erase credentials that are in use. Apply the chart without replacing its objects.
-{{- range list "pods" "secrets" }}
+{{- range list "pods" "orphans" "secrets" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
