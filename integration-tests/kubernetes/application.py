@@ -27,7 +27,8 @@ class Application:
         self.space = space
 
     def start(self, seed: str, secret: str) -> None:
-        self.space.shell(f"""javac -J-XX:TieredStopAtLevel=1 -proc:none -cp '{self.space.machines.image.package}/lib/*' -d . '{Path(__file__).parent}/Shop.java'
+        source = Path(__file__).with_name("Shop.java")
+        self.space.shell(f"""javac -J-XX:TieredStopAtLevel=1 -proc:none -cp '{self.space.machines.image.package}/lib/*' -d . '{source}'
             kubectl create secret generic shop-class --from-file=Shop.class""")
         self.space.start(
             "shop", f"java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp /secret:/usr/lib/quorate/lib/* Shop {seed}", [secret, "shop-class"]

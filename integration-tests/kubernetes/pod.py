@@ -1,4 +1,4 @@
-"""Stands in for the kubelet of one pod. Its container is process 1 of its own namespaces, with its user, mounts, probes and grace period."""
+"""Stands in for one pod's kubelet. Its container is process 1 of its own namespaces, with its user, mounts, probes and grace period."""
 
 import contextlib
 import http.client

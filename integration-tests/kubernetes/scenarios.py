@@ -136,7 +136,7 @@ def install(site: Chart) -> str:
 
 
 def one_apply(site: Chart) -> str:
-    """An apply alone, as Argo CD makes it, gives a cluster that serves, here without zones or cluster-wide rights. Further ones change nothing."""
+    """One apply, as by Argo CD, gives a cluster that serves, here without zones or cluster-wide rights. Further ones change nothing."""
     site.values |= {"zones": [], "clusterWide.admissionPolicy": False, "clusterWide.readNodes": False}
     apply = f"{site.helm('template --skip-tests')} | kubectl apply -f -"
     site.space.shell(f"{apply}; kubectl rollout status deployment {site.name}-controller --timeout {PATIENCE_SECONDS}s")
@@ -145,6 +145,41 @@ def one_apply(site: Chart) -> str:
     site.space.shell(f"{apply}; {apply} --server-side --force-conflicts")
     site.application.await_served()
     expect(site.state() == before, "an apply has changed something")
+    return ""
+
+
+def one_away(site: Chart) -> str:
+    """While a pod has no machine, an upgrade, a restart and a drain stop no other. The restarts follow when it is back."""
+    site.serve()
+    began, space = time.time(), site.space
+    *others, away = site.nodes()
+    space.shell(f"kubectl cordon -l {ZONE}={site.machines.labels[away.machine][ZONE]}")
+    space.drain(away.machine)
+    site.upgrade({"nodes.config.logging.slow": "2s"}, wait="")
+    space.shell(f"kubectl rollout restart statefulset,deployment -l app.kubernetes.io/instance={site.release}")
+    space.expect_refusal(f"kubectl drain {others[0].machine} --delete-emptydir-data --timeout 20s", "disruption budget")
+    site.await_log(f"restarts later, because {away.name} has no machine")
+    expect(site.nodes() == others, "a second node has stopped")
+    site.machines.reset()
+    site.await_successors([*others, away])
+    site.expect_one_at_a_time(began)
+    site.expect_no_loss()
+    return site.application.expect_unnoticed(began)
+
+
+def stop(site: Chart) -> str:
+    """After all is scaled to 0, the controller starts the members again."""
+    site.serve()
+    pods, claims, controller = site.nodes(), site.claims(), site.controller()
+    site.space.shell(f"kubectl scale deployment {site.name}-controller --replicas 0")
+    site.space.until("the controller has ended", lambda: not controller.runs())
+    site.space.shell(f"kubectl scale statefulset -l app.kubernetes.io/instance={site.release} --replicas 0")
+    site.space.until("the nodes have ended", lambda: not any(pod.runs() for pod in pods))
+    site.space.shell(f"kubectl scale deployment {site.name}-controller --replicas 1")
+    site.await_members(len(pods))
+    expect(site.claims() == claims, "the claims have changed")
+    site.application.await_served()
+    site.expect_no_loss()
     return ""
 
 
@@ -308,6 +343,8 @@ OF_BOTH: list[Callable[[Installation], str]] = [rollout, drain, new_addresses, l
 OF_THE_CHART: list[Callable[[Chart], str]] = [
     install,
     one_apply,
+    one_away,
+    stop,
     zone_fails,
     dead_machine,
     scale_down,

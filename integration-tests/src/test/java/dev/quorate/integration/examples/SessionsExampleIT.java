@@ -81,6 +81,13 @@ final class SessionsExampleIT {
     }
 
     @Test
+    void theKubernetesScenariosPassTheSameLinters() throws Exception {
+        String checks = "cd \"$REPOSITORY/integration-tests/kubernetes\";"
+                + " ruff check --no-cache; ruff format --no-cache --check; mypy";
+        assertThat(said(checks)).contains("no issues found");
+    }
+
+    @Test
     void theDjangoExampleAndTheTestsOfRedisLibrariesPassRuff() throws Exception {
         String checks = "for folder in examples/django integration-tests/redis-clients/python; do"
                 + " cd \"$REPOSITORY/$folder\"; ruff check --no-cache; ruff format --no-cache --check; done";

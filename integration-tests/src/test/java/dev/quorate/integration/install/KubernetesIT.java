@@ -40,7 +40,8 @@ final class KubernetesIT {
                 "larger-volumes+bad-image+lost-claim+new-addresses+drain+rollout",
                 "dead-machine+redis+two-clusters",
                 "scale-down+autoscale+zone-fails+reinstall",
-                "one-apply",
+                "one-apply+stop",
+                "one-away",
                 "snapshot",
                 "--manifests lost-claim+new-addresses+drain+rollout+autoscale"
             })
