@@ -17,6 +17,8 @@ VARIABLES = {
     "KVNODE_BUILD": "never",
     "KVNODE_OPTS": "-XX:TieredStopAtLevel=1",
     "KVCTL_TIMEOUT": "30s",
+    # On those cores, a node often stalls for the default of 100 ms. Each stall would leave hints, and no node leaves while one waits.
+    "QUORATE_REPLICATION_STAND_IN_AFTER": "1s",
 }
 
 # No registry has an image with this tag.
