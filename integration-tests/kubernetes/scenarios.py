@@ -333,7 +333,8 @@ def redis(site: Chart) -> str:
     site.upgrade({"redis.enabled": True, "redis.insecure": True, "redis.replicas": 1})
     password = base64.b64decode(site.secrets()[f"{site.name}-user-redis-gateway"]["passwords"])
     with socket.create_connection((site.space.pod(f"{site.name}-redis.*").address, 6379), PATIENCE_SECONDS) as connection:
-        connection.sendall(b"AUTH " + password + b"\r\nSET hello world\r\nGET hello\r\nQUIT\r\n")
+        for command in [b"AUTH", password], [b"SET", b"hello", b"world"], [b"GET", b"hello"], [b"QUIT"]:
+            connection.sendall(b"*%d\r\n" % len(command) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in command))
         answers = connection.makefile().read().split()
     expect(answers == ["+OK", "+OK", "$5", "world", "+OK"], f"the gateway answers {answers}")
     return ""

@@ -38,10 +38,10 @@ final class KubernetesIT {
     @ValueSource(
             strings = {
                 "larger-volumes+bad-image+lost-claim+new-addresses+drain+rollout",
-                "dead-machine+redis+two-clusters",
+                "dead-machine",
                 "scale-down+autoscale+zone-fails+reinstall",
                 "one-apply+stop",
-                "one-away",
+                "two-clusters+one-away+redis",
                 "snapshot",
                 "--manifests lost-claim+new-addresses+drain+rollout+autoscale"
             })
