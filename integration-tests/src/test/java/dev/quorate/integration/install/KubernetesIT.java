@@ -40,8 +40,8 @@ final class KubernetesIT {
                 "larger-volumes+bad-image+lost-claim+new-addresses+drain+rollout",
                 "dead-machine",
                 "scale-down+autoscale+zone-fails+reinstall",
-                "one-apply+stop",
-                "two-clusters+one-away+redis",
+                "one-apply+two-clusters+stop",
+                "one-away+redis",
                 "snapshot",
                 "--manifests lost-claim+new-addresses+drain+rollout+autoscale"
             })
