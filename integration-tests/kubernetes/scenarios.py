@@ -91,6 +91,9 @@ def expect_guards(site: Chart) -> None:
     space.expect_refusal(f"{scale} 'spec: {{replicas: 1}}'", "nodes.min")
     space.shell(f"{scale} 'spec: {{replicas: 1}}' --as system:serviceaccount:{space.name}:{site.name}-controller")
     space.shell(f"{scale} 'spec: {{replicas: 0}}'")
+    delete = f"kubectl delete statefulset {site.name}-a --dry-run=server"
+    space.expect_refusal(f"{delete} --cascade=orphan", "volumes.enlargeTo")
+    space.shell(delete)
     patch = "kubectl patch --dry-run=server --type merge"
     space.expect_refusal(f"{patch} statefulset {site.name}-a -p 'spec: {{replicas: null}}'", "nodes.min")
     space.expect_refusal(f"{patch} statefulset {site.name}-a -p 'spec: {{updateStrategy: {{type: RollingUpdate}}}}'", "OnDelete")
@@ -133,7 +136,7 @@ def install(site: Chart) -> str:
 
 
 def one_apply(site: Chart) -> str:
-    """An apply alone, as Argo CD makes it, gives a cluster that serves, here without zones or cluster-wide rights. Further ones change nothing."""
+    """One apply, as by Argo CD, gives a cluster that serves, here without zones or cluster-wide rights. Further ones change nothing."""
     site.values |= {"zones": [], "clusterWide.admissionPolicy": False, "clusterWide.readNodes": False}
     apply = f"{site.helm('template --skip-tests')} | kubectl apply -f -"
     site.space.shell(f"{apply}; kubectl rollout status deployment {site.name}-controller --timeout {PATIENCE_SECONDS}s")
@@ -145,6 +148,41 @@ def one_apply(site: Chart) -> str:
     return ""
 
 
+def one_away(site: Chart) -> str:
+    """While a pod has no machine, an upgrade, a restart and a drain stop no other. The restarts follow when it is back."""
+    site.serve()
+    began, space = time.time(), site.space
+    *others, away = site.nodes()
+    space.shell(f"kubectl cordon -l {ZONE}={site.machines.labels[away.machine][ZONE]}")
+    space.drain(away.machine)
+    site.upgrade({"nodes.config.logging.slow": "2s"}, wait="")
+    space.shell(f"kubectl rollout restart statefulset,deployment -l app.kubernetes.io/instance={site.release}")
+    space.expect_refusal(f"kubectl drain {others[0].machine} --delete-emptydir-data --timeout 20s", "disruption budget")
+    site.await_log(f"restarts later, because {away.name} has no machine")
+    expect(site.nodes() == others, "a second node has stopped")
+    site.machines.reset()
+    site.await_successors([*others, away])
+    site.expect_one_at_a_time(began)
+    site.expect_no_loss()
+    return site.application.expect_unnoticed(began)
+
+
+def stop(site: Chart) -> str:
+    """After all is scaled to 0, the controller starts the members again."""
+    site.serve()
+    pods, claims, controller = site.nodes(), site.claims(), site.controller()
+    site.space.shell(f"kubectl scale deployment {site.name}-controller --replicas 0")
+    site.space.until("the controller has ended", lambda: not controller.runs())
+    site.space.shell(f"kubectl scale statefulset -l app.kubernetes.io/instance={site.release} --replicas 0")
+    site.space.until("the nodes have ended", lambda: not any(pod.runs() for pod in pods))
+    site.space.shell(f"kubectl scale deployment {site.name}-controller --replicas 1")
+    site.await_members(len(pods))
+    expect(site.claims() == claims, "the claims have changed")
+    site.application.await_served()
+    site.expect_no_loss()
+    return ""
+
+
 def zone_fails(site: Chart) -> str:
     """A cluster that has grown beyond three pods serves all keys without its largest zone."""
     site.serve()
@@ -152,7 +190,7 @@ def zone_fails(site: Chart) -> str:
     site.await_members(4)
     zones = [site.machines.labels[pod.machine][ZONE] for pod in site.nodes()]
     for pod, zone in zip(site.nodes(), zones, strict=True):
-        if zones.count(zone) == 2:
+        if zone == max(zones, key=zones.count):
             site.machines.power_off(pod.machine)
     remark = site.application.expect_unnoticed(time.time() + 20)
     site.machines.reset()
@@ -187,6 +225,8 @@ def scale_down(site: Chart) -> str:
     site.autoscale(5, 5)
     site.serve()
     began, claims = time.time(), site.claims()
+    site.space.expect_refusal(f"kubectl scale statefulset {site.name}-a {site.name}-b --replicas 1", "nodes.min")
+    expect(site.replicas() == [2, 2, 1], f"the zones have {site.replicas()} pods")
     expect_guards(site)
     site.autoscale(3, 3)
     site.await_members(3)
@@ -293,7 +333,8 @@ def redis(site: Chart) -> str:
     site.upgrade({"redis.enabled": True, "redis.insecure": True, "redis.replicas": 1})
     password = base64.b64decode(site.secrets()[f"{site.name}-user-redis-gateway"]["passwords"])
     with socket.create_connection((site.space.pod(f"{site.name}-redis.*").address, 6379), PATIENCE_SECONDS) as connection:
-        connection.sendall(b"AUTH " + password + b"\r\nSET hello world\r\nGET hello\r\nQUIT\r\n")
+        for command in [b"AUTH", password], [b"SET", b"hello", b"world"], [b"GET", b"hello"], [b"QUIT"]:
+            connection.sendall(b"*%d\r\n" % len(command) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in command))
         answers = connection.makefile().read().split()
     expect(answers == ["+OK", "+OK", "$5", "world", "+OK"], f"the gateway answers {answers}")
     return ""
@@ -303,6 +344,8 @@ OF_BOTH: list[Callable[[Installation], str]] = [rollout, drain, new_addresses, l
 OF_THE_CHART: list[Callable[[Chart], str]] = [
     install,
     one_apply,
+    one_away,
+    stop,
     zone_fails,
     dead_machine,
     scale_down,
