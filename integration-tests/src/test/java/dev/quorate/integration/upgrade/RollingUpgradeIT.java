@@ -1,7 +1,6 @@
 package dev.quorate.integration.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +8,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.Kvctl;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.integration.Alone;
 import dev.quorate.integration.cluster.Changes;
@@ -26,14 +24,10 @@ import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.load.TypedWrites;
 import dev.quorate.integration.process.FormerRelease;
-import dev.quorate.integration.process.InProcessKvctl;
-import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.StalledPeers;
-import dev.quorate.integration.process.ThisRelease;
 import dev.quorate.integration.sdk.DriverProcess;
 import dev.quorate.integration.sdk.FormerSdks;
-import dev.quorate.integration.sdk.ToolCache;
 import dev.quorate.integration.security.Securing;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.CreateBucketRequest;
@@ -51,12 +45,6 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.ScanOptions;
 import dev.quorate.sdk.WriteOptions;
-import dev.quorate.server.app.Kvnode;
-import dev.quorate.testing.FreePorts;
-import dev.quorate.testing.Patience;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,24 +52,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.Jedis;
-import redis.clients.jedis.exceptions.JedisConnectionException;
-import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Nodes of each {@link FormerRelease} are replaced one by one under load. As in a rolling restart, only a stall may fail a request, and only a few. */
 @Alone
@@ -213,7 +192,7 @@ final class RollingUpgradeIT {
     /** The cluster has TLS, a user, two event loops, all bucket types and a gateway of its release. */
     private void goForwardAndBackWithAGateway(String name, FormerRelease release) throws Exception {
         String previous = release.classPath();
-        List<String> previousKvctl = GatewayWrites.kvctlOf(release);
+        List<String> previousKvctl = FormerKvctl.commandOf(release);
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED).withSettings(Trial.PROMPT_HINTS));
         cluster.nodes().forEach(node -> node.install(previous));
         try (Trial trial = Trial.start(name, cluster, 2);
@@ -509,198 +488,5 @@ final class RollingUpgradeIT {
         node.install(Programs.THIS_RELEASE);
         node.start();
         cluster.awaitReady();
-    }
-
-    /** Sets keys through a gateway for Redis clients until it is judged. Every key is written once, so no later write can hide a lost one. */
-    private static final class GatewayWrites implements AutoCloseable {
-        /** What a gateway answers when a busy machine has failed its calls. */
-        private static final String PASSING = "(TRYAGAIN|ERR outcome unknown:) .*";
-
-        /** Leaves the processor to the nodes that start. */
-        private static final long PAUSE_MILLIS = 200;
-
-        private final Cluster cluster;
-        private final Budget budget;
-        private final Path folder;
-        private final int formerPort = FreePorts.next();
-        private final int presentPort = FreePorts.next();
-        private final List<String> written = new CopyOnWriteArrayList<>();
-        private final FutureTask<Void> writer = new FutureTask<>(this::writeUntilStopped);
-        private volatile int port = formerPort;
-        private volatile boolean stopped;
-        private Process former;
-        private Thread present;
-
-        GatewayWrites(Trial trial, Path folder) {
-            this.cluster = trial.cluster();
-            this.budget = trial.budget();
-            this.folder = folder;
-        }
-
-        /** The build of a former release has only the node. So this compiles the rest once, with today's libraries where the node has none. */
-        static List<String> kvctlOf(FormerRelease release) throws IOException, InterruptedException {
-            String libraries = Stream.concat(
-                            Stream.of(release.classPath()),
-                            Stream.of(Programs.THIS_RELEASE.split(File.pathSeparator))
-                                    .filter(entry -> new File(entry).getName().matches("(?!quorate-).*\\.jar")))
-                    .collect(Collectors.joining(File.pathSeparator));
-            List<String> versions = List.of(
-                    release.name(),
-                    Files.readString(ThisRelease.CHECKOUT.resolve("integration-tests/upgrade-from")),
-                    Runtime.version().toString());
-            Path classes =
-                    ToolCache.folderOf("previous-kvctl", versions, empty -> compileKvctl(release, empty, libraries));
-            // With the node's options, and so with its class archive.
-            return Programs.kvnodeOf(libraries + File.pathSeparator + classes).stream()
-                    .map(word -> word.equals(Kvnode.class.getName()) ? Kvctl.class.getName() : word)
-                    .toList();
-        }
-
-        private static void compileKvctl(FormerRelease release, Path into, String libraries)
-                throws IOException, InterruptedException {
-            String[] roots = {"cli/src/main/java", "redis/src/main/java", "sdk-java/src/main/java"};
-            release.unpack(into, roots);
-            String sources =
-                    Stream.of(roots).map(root -> into + "/" + root).collect(Collectors.joining(File.pathSeparator));
-            String main = into + "/cli/src/main/java/dev/quorate/cli/Kvctl.java";
-            String[] arguments = {
-                "-proc:none",
-                "-encoding",
-                "UTF-8",
-                "-cp",
-                libraries,
-                "-sourcepath",
-                sources,
-                "-d",
-                into.toString(),
-                main
-            };
-            assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
-                    .as("exit code of javac")
-                    .isZero();
-        }
-
-        void start(List<String> formerKvctl) throws IOException {
-            cluster.createBucket("redis", "--type", "linearizable");
-            Files.writeString(folder.resolve("token"), cluster.operator().token());
-            Path log = folder.resolve("gateway.log");
-            ProcessBuilder builder = new ProcessBuilder(Stream.concat(formerKvctl.stream(), arguments(formerPort))
-                            .toList())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile());
-            builder.environment().keySet().removeIf(Programs::isOfTheShell);
-            former = builder.start();
-            Orphans.started(former);
-            await("the former gateway listens")
-                    .pollInterval(POLL)
-                    .failFast(() -> assertThat(former.isAlive())
-                            .as(Files.readString(log))
-                            .isTrue())
-                    .until(() -> listens(formerPort));
-            new Thread(writer, "gateway-writes").start();
-            awaitAWrite();
-        }
-
-        /** The former one keeps running. */
-        void moveToAGatewayOfThisRelease() {
-            String[] arguments = arguments(presentPort).toArray(String[]::new);
-            FutureTask<Programs.Ended> ended = new FutureTask<>(() -> InProcessKvctl.run(folder, Map.of(), arguments));
-            present = new Thread(ended, "gateway");
-            present.start();
-            await("the gateway listens")
-                    .pollInterval(POLL)
-                    .failFast(() ->
-                            assertThat(ended.isDone() ? ended.get() : null).isNull())
-                    .until(() -> listens(presentPort));
-            port = presentPort;
-            awaitAWrite();
-        }
-
-        private Stream<String> arguments(int listen) {
-            return Stream.of(
-                    "redis",
-                    "--bucket=redis",
-                    "--listen=127.0.0.1:" + listen,
-                    "--deadline=" + Trial.TIMEOUT.toSeconds() + "s",
-                    "--timeout=30s",
-                    "--endpoints=" + cluster.seeds(),
-                    "--ca=" + cluster.operator().publicAuthority(),
-                    "--token-file=" + folder.resolve("token"));
-        }
-
-        private static boolean listens(int port) {
-            try (Jedis redis = connect(port)) {
-                return redis.ping().equals("PONG");
-            } catch (JedisConnectionException notYet) {
-                return false;
-            }
-        }
-
-        private static Jedis connect(int port) {
-            return new Jedis(
-                    "127.0.0.1",
-                    port,
-                    DefaultJedisClientConfig.builder()
-                            .serverDefaultProtocol()
-                            .timeoutMillis((int) Patience.LIMIT.toMillis())
-                            .build());
-        }
-
-        /** Waits for two, since the first may have begun before this call. */
-        void awaitAWrite() {
-            int enough = written.size() + 2;
-            await("a write through the gateway")
-                    .until(() -> written.size() >= enough || writer.isDone() || budget.isExceeded());
-            budget.check();
-            if (writer.isDone()) {
-                assertThatCode(writer::get).doesNotThrowAnyException();
-            }
-        }
-
-        private Void writeUntilStopped() throws InterruptedException {
-            for (int number = 0; !stopped; number++) {
-                String key = "once" + number;
-                try (Jedis redis = connect(port)) {
-                    assertThat(redis.set(key, key)).isEqualTo("OK");
-                    written.add(key);
-                } catch (JedisDataException refused) {
-                    assertThat(refused.getMessage()).matches(PASSING);
-                    budget.chargeAndBackOff("the Redis client", refused);
-                }
-                Thread.sleep(PAUSE_MILLIS);
-            }
-            return null;
-        }
-
-        /** Stops writing, and reads every key through both gateways. */
-        void judge() throws InterruptedException, ExecutionException {
-            stopped = true;
-            writer.get();
-            for (int gateway : List.of(formerPort, presentPort)) {
-                try (Jedis redis = connect(gateway)) {
-                    for (String key : written) {
-                        assertThat(read(redis, key)).isEqualTo(key);
-                    }
-                }
-            }
-        }
-
-        private static String read(Jedis redis, String key) {
-            return Repetitions.despite(
-                    "a read of " + key,
-                    () -> redis.get(key),
-                    refused -> String.valueOf(refused.getMessage()).matches(PASSING));
-        }
-
-        @Override
-        public void close() {
-            stopped = true;
-            if (former != null) {
-                former.destroyForcibly().onExit().join();
-            }
-            if (present != null) {
-                present.interrupt();
-            }
-        }
     }
 }
