@@ -41,6 +41,9 @@ final class Cluster implements NodeConnection.Watcher {
     /** Behind a gateway the members may stay out of reach for good, so the client tries them less often. */
     private static final int UPKEEPS_PER_TRY_BEHIND_GATEWAY = 10;
 
+    /** Ten seconds, so that a short program does not pay for it. */
+    private static final int UPKEEPS_UNTIL_WARM_UP = 20;
+
     private final ClientSettings settings;
     private final ClientLoop loop;
     private final Listener listener;
@@ -152,8 +155,10 @@ final class Cluster implements NodeConnection.Watcher {
         long nowNanos = loop.nanos();
         List<Node> inUse = nodesInUse();
         boolean anyReady = inUse.stream().anyMatch(Node::isConnected);
-        boolean triesMembers =
-                ++upkeeps % UPKEEPS_PER_TRY_BEHIND_GATEWAY == 0 || !anyReady || !gateways.areTheOnlyWay();
+        if (++upkeeps == UPKEEPS_UNTIL_WARM_UP) {
+            nodes.warmUpFailover();
+        }
+        boolean triesMembers = upkeeps % UPKEEPS_PER_TRY_BEHIND_GATEWAY == 0 || !anyReady || !gateways.areTheOnlyWay();
         for (Node node : inUse) {
             NodeConnection connection = node.connection;
             connection.upkeep(nowNanos);
@@ -262,7 +267,9 @@ final class Cluster implements NodeConnection.Watcher {
         if (failure.kind() == Failure.Kind.WRONG_CLUSTER) {
             Nodes.refuse(node, failure.text());
         }
-        node.takeAwaitingReturn().forEach(call -> call.attempts.didNotReturn(failure));
+        for (Call<?> call : node.takeAwaitingReturn()) {
+            call.attempts.didNotReturn(failure);
+        }
     }
 
     // ---- Topology ----
@@ -314,14 +321,22 @@ final class Cluster implements NodeConnection.Watcher {
      */
     private @Nullable Ring found(Ring present, Ring sameEpoch) {
         Map<String, String> told = new HashMap<>();
-        sameEpoch.members().forEach(member -> told.put(member.id(), member.clientAddress()));
-        List<Ring.Member> placed = new ArrayList<>();
-        for (int i = 0; i < members.length; i++) {
-            Ring.Member member = present.members().get(i);
-            String address = members[i].isLost() ? told.get(member.id()) : null;
-            placed.add(address == null ? member : new Ring.Member(member.id(), address, member.datacenter()));
+        // This follows each lost connection, when all calls would wait for the JVM to link a lambda or a record's
+        // equals.
+        for (Ring.Member member : sameEpoch.members()) {
+            told.put(member.id(), member.clientAddress());
         }
-        return placed.equals(present.members()) ? null : present.withMembers(placed);
+        List<Ring.Member> placed = new ArrayList<>(present.members());
+        boolean moved = false;
+        for (int i = 0; i < members.length; i++) {
+            Ring.Member member = placed.get(i);
+            String address = members[i].isLost() ? told.get(member.id()) : null;
+            if (address != null && !address.equals(member.clientAddress())) {
+                placed.set(i, new Ring.Member(member.id(), address, member.datacenter()));
+                moved = true;
+            }
+        }
+        return moved ? present.withMembers(placed) : null;
     }
 
     /** Null when the ring is now in use, or not newer; else why it cannot be used. */

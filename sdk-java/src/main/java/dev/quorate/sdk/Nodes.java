@@ -3,12 +3,14 @@ package dev.quorate.sdk;
 import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.transport.ClientLoop;
 import dev.quorate.sdk.transport.ConnectionSettings;
+import dev.quorate.sdk.transport.FailoverWarmUp;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,15 @@ final class Nodes {
                     return thread;
                 });
         nameLookups.allowCoreThreadTimeOut(true);
+    }
+
+    /** On a thread for look-ups, since loading classes blocks too. */
+    void warmUpFailover() {
+        try {
+            nameLookups.execute(FailoverWarmUp::run);
+        } catch (RejectedExecutionException closing) {
+            // A callback has just closed the client.
+        }
     }
 
     /** Null if the connection was closed. */
