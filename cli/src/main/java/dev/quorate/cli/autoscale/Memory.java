@@ -10,23 +10,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What one controller has seen, for the times that neither provider nor cluster tells. A controller that starts without it only waits longer before it gives
  * a machine up, and orders again after failures.
  *
  * @param machines by name, those of the last look
+ * @param unlisted the names of the machines that may have had a member, and left the list without a release. It grows only with the members
  * @param troubled since when each member has been JOINING, or DOWN, by id and status
  * @param highestNumber of all members at the last look; 0 before the first
  * @param failures the times of the latest ones
  */
 record Memory(
-        Map<String, Sighting> machines, Map<String, Instant> troubled, int highestNumber, List<Instant> failures) {
-    static final Memory NONE = new Memory(Map.of(), Map.of(), 0, List.of());
+        Map<String, Sighting> machines,
+        Set<String> unlisted,
+        Map<String, Instant> troubled,
+        int highestNumber,
+        List<Instant> failures) {
+    static final Memory NONE = new Memory(Map.of(), Set.of(), Map.of(), 0, List.of());
 
     /**
-     * @param membersBefore the members up to this number were there before the machine, so they are not on it; 0 if it was there at the first look
+     * @param membersBefore the members up to this number were there before the machine, so they are not on it; 0 if it may be older than any
      * @param lastMember the number of the member that was last seen on it; 0 for none
      */
     record Sighting(Instant first, int membersBefore, int lastMember) {}
@@ -34,7 +41,8 @@ record Memory(
     Memory after(Look look) {
         Map<String, Sighting> seen = new TreeMap<>();
         for (Machine machine : look.inventory().machines()) {
-            Sighting known = machines.getOrDefault(machine.name(), new Sighting(look.now(), highestNumber, 0));
+            int membersBefore = mayBeBack(machine, look) ? 0 : highestNumber;
+            Sighting known = machines.getOrDefault(machine.name(), new Sighting(look.now(), membersBefore, 0));
             int lastMember =
                     look.activeOn(machine).stream().mapToInt(Look::number).max().orElse(known.lastMember);
             seen.put(machine.name(), new Sighting(known.first, known.membersBefore, lastMember));
@@ -48,7 +56,25 @@ record Memory(
             // The machine of a member that waits to join may be newer than the list.
             highest = Look.isJoining(member) ? highest : Math.max(highest, Look.number(member));
         }
-        return new Memory(seen, since, highest, failures);
+        return new Memory(seen, unlistedBeside(seen.keySet()), since, highest, failures);
+    }
+
+    /** Without the time of its order, only the name shows that. A series has no gaps. */
+    private boolean mayBeBack(Machine machine, Look look) {
+        return machine.since() == null
+                && unlisted.contains(machine.name())
+                && !look.inventory().series().containsKey(machine.rack());
+    }
+
+    private Set<String> unlistedBeside(Set<String> listed) {
+        Set<String> names = new TreeSet<>(unlisted);
+        machines.forEach((name, seen) -> {
+            if (seen.lastMember > 0 || seen.membersBefore == 0) {
+                names.add(name);
+            }
+        });
+        names.removeAll(listed);
+        return names;
     }
 
     private static String key(Member member) {
@@ -74,14 +100,14 @@ record Memory(
     Memory released(Machine machine) {
         Map<String, Sighting> others = new TreeMap<>(machines);
         others.remove(machine.name());
-        return new Memory(others, troubled, highestNumber, failures);
+        return new Memory(others, unlisted, troubled, highestNumber, failures);
     }
 
     Memory failed(int count, Instant now) {
         List<Instant> all = new ArrayList<>(failures);
         all.addAll(Collections.nCopies(count, now));
         List<Instant> latest = all.subList(Math.max(0, all.size() - Timing.MOST_FAILURES), all.size());
-        return new Memory(machines, troubled, highestNumber, List.copyOf(latest));
+        return new Memory(machines, unlisted, troubled, highestNumber, List.copyOf(latest));
     }
 
     /** Until when no machine is ordered; empty if orders are allowed now. */

@@ -94,7 +94,7 @@ final class Vacancies {
         }
         // A wrong host in the provider's list looks the same, and releasing that machine would lose a replica.
         List<String> unplaced = look.active().stream()
-                .filter(member -> Look.number(member) > seen.membersBefore()
+                .filter(member -> Look.number(member) > membersBefore(machine)
                         && look.machineOf(member).isEmpty())
                 .map(member -> member.getId() + " (host " + member.getHost() + ")")
                 .toList();
@@ -125,10 +125,17 @@ final class Vacancies {
     /** A machine that is older than this controller may have had any member. */
     private boolean lostItsMemberUnderAnotherHost(Machine machine) {
         Memory.Sighting seen = memory.of(machine);
-        boolean pastIsUnknown = seen.membersBefore() == 0 && mayHaveOldDisk(machine);
+        boolean pastIsUnknown = membersBefore(machine) == 0 && mayHaveOldDisk(machine);
         return replaced()
                 .filter(member -> look.machineOf(member).isEmpty())
                 .anyMatch(member -> pastIsUnknown || Look.number(member) == seen.lastMember());
+    }
+
+    /** The first sighting of a machine that was ordered long before says nothing about its members. */
+    private int membersBefore(Machine machine) {
+        return machine.since() != null && mayHaveOldDisk(machine)
+                ? 0
+                : memory.of(machine).membersBefore();
     }
 
     /** Only the time of the order shows that a machine is new. A series has no gaps, and keeps the volumes of released machines. */

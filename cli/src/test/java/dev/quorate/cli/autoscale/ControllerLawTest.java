@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two controllers in virtual time. Each may be killed before any call, or stall there while the other one goes on; machines fail, and new nodes die. */
 class ControllerLawTest {
@@ -193,6 +195,27 @@ class ControllerLawTest {
         assertThat(world.machines).as(KEPT).contains(renamed);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, false"})
+    void aMachineThatReturnsToTheListWithAnotherHostStays(boolean dated, boolean controllerRestarts) {
+        World world = new World(0);
+        world.faulty = false;
+        world.runFor(Duration.ofMinutes(1));
+        Machine first = world.machines.remove(0);
+        world.cluster.nodes.get(0).status = MemberStatus.MEMBER_STATUS_REMOVED;
+        world.cluster.add(world.make().host(), MemberStatus.MEMBER_STATUS_NORMAL);
+        if (controllerRestarts) {
+            world.copies[0] = null;
+        }
+        world.runFor(Duration.ofMinutes(20));
+
+        Machine renamed = new Machine(first.name(), "renamed", first.rack(), dated ? first.since() : null, false);
+        world.machines.add(renamed);
+        world.runFor(Duration.ofMinutes(20));
+
+        assertThat(world.machines).as(KEPT).contains(renamed);
+    }
+
     @Test
     @WithMistakes
     void eachEarlyReleaseIsCaught() {
@@ -203,6 +226,10 @@ class ControllerLawTest {
                         this::aMachineThatReturnsAndDiesSeveralTimesStaysToo,
                         "ONLY_THE_HOST_TELLS",
                         this::aMachineWhoseHostNoLongerMatchesIsNotTakenForAFailedOrder,
+                        "THE_AGE_OF_A_MACHINE_IS_IGNORED",
+                        () -> aMachineThatReturnsToTheListWithAnotherHostStays(true, true),
+                        "AN_UNLISTED_MACHINE_IS_FORGOTTEN",
+                        () -> aMachineThatReturnsToTheListWithAnotherHostStays(false, false),
                         "NEWLY_LISTED_MEANS_NEW",
                         this::aMachineThatWasMissingFromTheListIsNotTakenForAFailedOrder)
                 .forEach((mistake, test) -> Planted.during(
