@@ -11,6 +11,7 @@ import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,22 @@ class SteadyCollectionTest {
         assertThat(total("tombstones_postponed_total")).isPositive();
 
         letScratchWork(true);
+        assertThatAllIsCollected();
+    }
+
+    @Test
+    void aRemovalThatStorageRefusesCountsAsPostponed() {
+        begin(BucketType.LATEST, 50);
+        write(1);
+        world.askFirstQuestion();
+        world.nextRing();
+        world.cluster.nodes().forEach(node -> node.storage.refuse(Storage.Pressure.OVERLOADED));
+        world.raiseFloor();
+
+        assertThat(total("tombstones_collected_total")).isZero();
+        assertThat(total("tombstones_postponed_total")).isEqualTo(3);
+
+        world.cluster.nodes().forEach(node -> node.storage.refuse(null));
         assertThatAllIsCollected();
     }
 

@@ -77,6 +77,23 @@ class DarkSiteTest {
         assertThat(status()).isEqualTo(new CollectionStatus(0, List.of(), List.of(), 0, false));
     }
 
+    /** With one replica, no key of another leader makes a walk go back. */
+    @Test
+    void theirRemindersGoTooWhileTheSiteIsDark() {
+        link();
+        Bucket single = bucket("single", 104, 1).withLocal(true);
+        create(east, single);
+        fleet.lines().cut(1, 2, true);
+        pass(3);
+        write(List.of(single), null);
+        assertThat(records(single)).hasSize(KEYS);
+        pass(40);
+
+        assertThat(records(single)).isEmpty();
+        assertThat(east.serving())
+                .allMatch(process -> process.storage().content(Table.DUE).isEmpty());
+    }
+
     @Test
     void theyLeaveNoMarksForTheLink() {
         link();
@@ -133,12 +150,17 @@ class DarkSiteTest {
     }
 
     private static Bucket bucket(String name, int id) {
+        return bucket(name, id, 3);
+    }
+
+    private static Bucket bucket(String name, int id, int replicas) {
+        int majority = replicas / 2 + 1;
         return new Bucket(
                 name,
                 id,
-                3,
-                2,
-                2,
+                replicas,
+                majority,
+                majority,
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 Mode.STRICT,
                 Mode.STRICT,

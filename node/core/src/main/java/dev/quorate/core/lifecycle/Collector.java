@@ -87,7 +87,8 @@ public final class Collector {
         this.links = links;
         this.folding = new Folding(local, ownCluster);
         this.history = new RemovalHistory(local);
-        this.vouching = new Vouching(local, folding, history);
+        this.counters = CollectionCounters.of(node.metrics());
+        this.vouching = new Vouching(local, folding, history, counters.postponed());
         this.members = new MemberPoll(local, own);
         this.pace = new CollectionPace(throttle, rates, local.range());
         throttle.limit(
@@ -95,7 +96,6 @@ public final class Collector {
                 SweepPace.upTo(local.range().share(rates.sweepKeysPerSecond())),
                 SweepPace.upTo(local.range().share(rates.sweepBytesPerSecond())));
         this.sweep = new Sweep(local, vouching, throttle);
-        this.counters = CollectionCounters.of(node.metrics());
         this.walks = new WalkHistory(config.takeOver());
         this.asksLinksFromNanos = node.clock().nanos();
         node.metrics()

@@ -193,6 +193,8 @@ final class DueWalk {
 
     private void add(DueTable.Reminder reminder, StoredRecord record, KeyDigest key) {
         handled++;
+        // Storage may refuse the removal, and a tombstone's reminder outlives it.
+        leaveOpen(reminder);
         candidates.add(key, reminder.seconds(), !home.contains(record));
     }
 

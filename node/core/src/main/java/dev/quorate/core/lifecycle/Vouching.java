@@ -33,9 +33,11 @@ final class Vouching {
     private final RemovalHistory history;
     private final EmptyLeaves emptyLeaves;
     private final Metrics.Counter collected;
+    private final Metrics.Counter postponed;
     private final Metrics.Counter spansVouched;
 
-    Vouching(LocalReplica local, Folding folding, RemovalHistory history) {
+    Vouching(LocalReplica local, Folding folding, RemovalHistory history, Metrics.Counter postponed) {
+        this.postponed = postponed;
         this.history = history;
         this.emptyLeaves = local.records().emptyLeaves();
         this.folding = folding;
@@ -154,8 +156,9 @@ final class Vouching {
         Tally.Cut cut = key.cut();
         if (cut != null) {
             folding.fold(key, cut, held);
-        } else if (is(held, key) && erase(key.hash(), held, likelyReminderSeconds(held))) {
-            collected.increment();
+        } else if (is(held, key)) {
+            boolean erased = erase(key.hash(), held, likelyReminderSeconds(held));
+            (erased ? collected : postponed).increment();
         }
     }
 
