@@ -5,16 +5,14 @@ import static dev.quorate.benchmarks.report.Text.format;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.report.Text.Markdown;
 import dev.quorate.cli.terminal.Json;
-import dev.quorate.core.node.LifecycleConfig;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
-/** The result of a {@link SessionTrial}. The rate counts only from when the first keys are due, since until then the node has nothing to collect. */
+/** The result of a {@link SessionTrial}. A session counts for the rate only if the node has also paid for a removal. */
 record SessionFigures(List<SessionMinute> minutes) {
-    /** Long enough for three collections. */
+    /** Long enough for two collections at a moderate rate. */
     static final int FEWEST_MINUTES = 30;
-
-    private static final int MINUTES_UNTIL_DUE =
-            1 + (int) LifecycleConfig.DEFAULTS.ripening().toMinutes();
 
     /** The keys that were written and collected are those since the start. */
     record SessionMinute(
@@ -39,12 +37,43 @@ record SessionFigures(List<SessionMinute> minutes) {
         }
     }
 
-    double rateBesideCollection() {
-        return minutes.stream()
-                .skip(MINUTES_UNTIL_DUE)
-                .mapToDouble(SessionMinute::putsPerSecond)
-                .average()
-                .orElse(0);
+    /** From the end of one collection to that of the next. A collection removes nothing for minutes, so any other span would give a wrong rate. */
+    private record CollectionCycle(SessionMinute before, SessionMinute last) {
+        double writtenPerSecond() {
+            return (last.written - before.written) / seconds();
+        }
+
+        double collectedPerSecond() {
+            return (last.collected - before.collected) / seconds();
+        }
+
+        double sessionsPerSecond() {
+            return Math.min(writtenPerSecond(), collectedPerSecond());
+        }
+
+        private double seconds() {
+            return 60.0 * (last.number - before.number);
+        }
+
+        String text() {
+            return format(
+                    "Sustained sessions a second: %,.0f\nThe last whole collection took the minutes %d to %d, with %,.0f keys written and %,.0f collected a second.",
+                    sessionsPerSecond(), before.number + 1, last.number, writtenPerSecond(), collectedPerSecond());
+        }
+    }
+
+    private Optional<CollectionCycle> lastCycle() {
+        List<SessionMinute> ends = IntStream.range(1, minutes.size() - 1)
+                .filter(index -> removesIn(index) && !removesIn(index + 1))
+                .mapToObj(minutes::get)
+                .toList();
+        return ends.size() < 2
+                ? Optional.empty()
+                : Optional.of(new CollectionCycle(ends.get(ends.size() - 2), ends.get(ends.size() - 1)));
+    }
+
+    private boolean removesIn(int index) {
+        return minutes.get(index).collected > minutes.get(index - 1).collected;
     }
 
     /** The longest time from the expiry of a key to its removal or the end of the trial, given that the oldest keys go first. */
@@ -59,7 +88,7 @@ record SessionFigures(List<SessionMinute> minutes) {
 
     void addTo(JsonObject json) {
         json.add("minutes", Json.array(minutes, SessionMinute::json));
-        json.addProperty("sessionsPerSecond", rateBesideCollection());
+        lastCycle().ifPresent(cycle -> json.addProperty("sessionsPerSecond", cycle.sessionsPerSecond()));
         json.addProperty("longestWaitMinutes", longestWaitMinutes());
     }
 
@@ -74,7 +103,11 @@ record SessionFigures(List<SessionMinute> minutes) {
                         .column("Failed", "%,d", SessionMinute::failed)
                         .of(minutes)
                 + format(
-                        "\nSessions a second beside their collection: %,.0f\nExpired keys waited up to %d minutes.\n",
-                        rateBesideCollection(), longestWaitMinutes());
+                        "\n%s\nExpired keys waited up to %d minutes.\n",
+                        lastCycle()
+                                .map(CollectionCycle::text)
+                                .orElse(
+                                        "The sustained rate is unknown until two collections have ended: run for longer, or with --node-loops 1."),
+                        longestWaitMinutes());
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.benchmarks.storage;
 
 import static dev.quorate.benchmarks.report.Text.format;
 
+import dev.quorate.benchmarks.cluster.NodeMetrics;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.Measurement;
@@ -10,6 +11,8 @@ import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Target.Operation;
 import dev.quorate.benchmarks.load.Work;
 import dev.quorate.benchmarks.storage.SessionFigures.SessionMinute;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,12 +44,23 @@ final class SessionTrial {
                 // At once, so that the puts during the questions below count too.
                 begun = Measurement.begin(load, node.cluster().processes());
                 written += puts.operations();
-                long collected = (long) node.metric("tombstones_collected_total");
+                NodeMetrics metrics = node.cluster().metrics();
+                long diskBytes = (long) metrics.sum("storage_disk_in_use_bytes");
+                // A node that does not answer has no metrics.
+                if (puts.operations() == 0 || diskBytes == 0) {
+                    throw new CommandFailure(
+                            ExitCode.UNAVAILABLE,
+                            format(
+                                    "the node stopped serving in minute %d, after %,d sessions%s",
+                                    minute, written, puts.failureNote()),
+                            "check that its disk has room, or set a lower --rate");
+                }
+                long collected = (long) metrics.sum("tombstones_collected_total");
                 all.add(new SessionMinute(
                         minute,
                         written,
                         collected,
-                        (long) node.metric("storage_disk_in_use_bytes"),
+                        diskBytes,
                         puts.throughput(),
                         puts.serverCpuMicros(),
                         puts.p99Micros(),

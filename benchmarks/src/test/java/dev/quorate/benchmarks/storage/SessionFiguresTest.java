@@ -9,9 +9,20 @@ import org.junit.jupiter.api.Test;
 
 class SessionFiguresTest {
     @Test
-    void aConstantDelayIsTheWaitAndTheRateLeavesOutTheMinutesWithoutCollection() {
-        assertThat(figures(minute -> 600 * Math.max(0, minute - 18)).text())
-                .contains("beside their collection: 10\n", "up to 17 minutes");
+    void theRateIsThatOfTheLastWholeCollection() {
+        assertThat(figures(minute -> 600 * Math.max(0, minute / 8 * 8 - 15)).text())
+                .contains("sessions a second: 10\n", "minutes 25 to 32", "up to 21 minutes");
+    }
+
+    @Test
+    void writesThatAreNotCollectedDoNotCount() {
+        assertThat(figures(minute -> 180 * Math.max(0, minute / 8 * 8 - 15)).text())
+                .contains("sessions a second: 3\n", "10 keys written and 3 collected");
+    }
+
+    @Test
+    void oneCollectionGivesNoRate() {
+        assertThat(figures(minute -> minute < 16 ? 0 : 600).text()).contains("rate is unknown");
     }
 
     @Test
@@ -21,15 +32,8 @@ class SessionFiguresTest {
 
     private static SessionFigures figures(IntUnaryOperator collectedAtMinute) {
         return new SessionFigures(IntStream.rangeClosed(1, 40)
-                .mapToObj(minute -> new SessionMinute(
-                        minute,
-                        600L * minute,
-                        collectedAtMinute.applyAsInt(minute),
-                        0,
-                        minute <= 11 ? 20 : 10,
-                        0,
-                        0,
-                        0))
+                .mapToObj(minute ->
+                        new SessionMinute(minute, 600L * minute, collectedAtMinute.applyAsInt(minute), 0, 10, 0, 0, 0))
                 .toList());
     }
 }
