@@ -93,6 +93,8 @@ def expect_guards(site: Chart) -> None:
     space.shell(f"{scale} 'spec: {{replicas: 0}}'")
     delete = f"kubectl delete statefulset {site.name}-a --dry-run=server"
     space.expect_refusal(f"{delete} --cascade=orphan", "volumes.enlargeTo")
+    path = f"/apis/apps/v1/namespaces/{space.name}/statefulsets/{site.name}-a"
+    space.expect_refusal(f"kubectl delete --raw '{path}?dryRun=All&orphanDependents=true'", "volumes.enlargeTo")
     space.shell(delete)
     patch = "kubectl patch --dry-run=server --type merge"
     space.expect_refusal(f"{patch} statefulset {site.name}-a -p 'spec: {{replicas: null}}'", "nodes.min")

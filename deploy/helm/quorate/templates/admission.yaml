@@ -36,7 +36,9 @@ spec:
         resources: [statefulsets]
         resourceNames: {{ include "quorate.statefulSets" . }}
   validations:
-    - expression: oldObject.spec.replicas <= 1 || request.?options.?propagationPolicy.orValue('') != 'Orphan'
+    - expression: >-
+        oldObject.spec.replicas <= 1
+        || request.?options.?propagationPolicy.orValue('') != 'Orphan' && request.?options.?orphanDependents.orValue(false) == false
       message: A new StatefulSet begins with one replica, and would stop the other pods. For larger volumes, set the chart's value volumes.enlargeTo.
 ---
 apiVersion: admissionregistration.k8s.io/v1
