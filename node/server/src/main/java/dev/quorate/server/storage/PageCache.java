@@ -2,6 +2,7 @@ package dev.quorate.server.storage;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,10 @@ public final class PageCache {
     private static final Logger LOG = LoggerFactory.getLogger(PageCache.class);
     private static final Path LINUX_MEMORY = Path.of("/proc/meminfo");
     private static final Path LINUX_PROCESS = Path.of("/proc/self/status");
+    private static final Path LINUX_COUNTS = Path.of("/proc/self/stat");
+
+    /** Among the fields after the command's name, from 0. */
+    private static final int MAJOR_FAULTS_FIELD = 9;
 
     private PageCache() {}
 
@@ -49,6 +54,19 @@ public final class PageCache {
                     failure.toString());
         }
         return total / 2;
+    }
+
+    /** How often this process has waited for the disk at an access to memory; 0 if the system does not tell. */
+    public static long majorFaults() {
+        try {
+            return majorFaultsIn(Files.readString(LINUX_COUNTS, StandardCharsets.ISO_8859_1));
+        } catch (IOException | NumberFormatException | IndexOutOfBoundsException notLinux) {
+            return 0;
+        }
+    }
+
+    static long majorFaultsIn(String stat) {
+        return Long.parseLong(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[MAJOR_FAULTS_FIELD]);
     }
 
     /** A reader's buffers would be much larger than these files, which are read every second. */

@@ -13,4 +13,10 @@ class PageCacheTest {
         assertThat(PageCache.bytesAt("MemAvailable:", List.of("MemTotal: 9 kB")))
                 .isNegative();
     }
+
+    @Test
+    void majorFaultsAreCountedFromTheEndOfTheCommandsName() {
+        assertThat(PageCache.majorFaultsIn("342 (a) b) S 1 342 342 0 -1 4194304 133678 7 587351 9 43479 5667"))
+                .isEqualTo(587351);
+    }
 }

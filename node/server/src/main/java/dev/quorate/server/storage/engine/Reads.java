@@ -77,7 +77,9 @@ final class Reads {
     void reconsider() {
         pool.shrinkIfAmple();
         boolean fits = mode != StorageConfig.ReadMode.POOL && PageCache.holds(tables.usedBytes());
-        boolean warm = warmer.isWarm(fits);
+        // A fixed mode leaves evictions to the system, so that it can be measured with a cold cache.
+        long majorFaults = mode == StorageConfig.ReadMode.AUTO ? PageCache.majorFaults() : 0;
+        boolean warm = warmer.isWarm(fits, majorFaults, System.nanoTime());
         filtersFit =
                 fits || PageCache.holds(MachineLimits.indexBytes(tables.runs().root()));
         if (mode == StorageConfig.ReadMode.AUTO) {

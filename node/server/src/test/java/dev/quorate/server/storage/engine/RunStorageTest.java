@@ -98,10 +98,36 @@ class RunStorageTest {
 
             assertThat(isAnsweredAtOnce(host, present)).as("little data").isTrue();
             for (int timesShrunk = 0; timesShrunk < 2; timesShrunk++) {
-                assertThat(warmer.isWarm(true)).isFalse();
-                until(() -> warmer.isWarm(true));
-                assertThat(warmer.isWarm(false)).isFalse();
+                assertThat(warmer.isWarm(true, 0, 0)).isFalse();
+                until(() -> warmer.isWarm(true, 0, 0));
+                assertThat(warmer.isWarm(false, 0, 0)).isFalse();
             }
+        }
+    }
+
+    @Test
+    void evictedRunsAreReadAgainAfterARest() {
+        try (RealStorageHost host = host(ReadMode.AUTO).withRuns()) {
+            host.commit(WriteBatch.put(Table.DATA, anyHash(), RECORD));
+            host.restart();
+            CacheWarmer warmer = new CacheWarmer(host.storage().shared().tables.runs(), 0);
+            assertThat(warmer.isWarm(true, 0, 0)).isFalse();
+            until(() -> warmer.isWarm(true, 500, 1));
+            long many = 500 + CacheWarmer.FEWEST_FAULTS;
+            long rested = 1 + CacheWarmer.REST_FACTOR;
+
+            assertThat(warmer.isWarm(true, many, rested - 1))
+                    .as("during the rest")
+                    .isTrue();
+            assertThat(warmer.isWarm(true, many - 1, rested))
+                    .as("after few faults")
+                    .isTrue();
+            assertThat(warmer.isWarm(true, many, rested)).isFalse();
+
+            until(() -> warmer.isWarm(true, many, rested));
+            assertThat(warmer.isWarm(true, many, 100 * rested))
+                    .as("without new faults")
+                    .isTrue();
         }
     }
 
