@@ -13,11 +13,13 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
+import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys end several times as fast as the memory of the runs would allow, with portions of two keys. */
 class SteadyCollectionTest {
@@ -88,6 +90,30 @@ class SteadyCollectionTest {
         assertThatAllIsCollected();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyASlowWalkIsFollowedByTheNextWithoutAPause(boolean slow) {
+        begin(BucketType.LATEST, 2);
+        write(40);
+        TestStorage storage = world.cluster.node(world.a).storage;
+        world.cluster.pass(Duration.ofSeconds(2));
+        if (slow) {
+            storage.holdReads();
+        }
+        world.askFirstQuestion();
+        storage.releaseReads();
+        world.askFirstQuestion();
+        int scans = storage.scans(Table.DUE);
+        raiseFloor();
+        for (int step = 0; step < 100 && total("tombstones_collected_total") == 0; step++) {
+            world.cluster.pass(Duration.ofMillis(50));
+        }
+        world.cluster.pass(LifecycleWorld.QUICK.interval().multipliedBy(3).dividedBy(4));
+
+        assertThat(total("tombstones_collected_total")).isPositive();
+        assertThat(storage.scans(Table.DUE) > scans).isEqualTo(slow);
+    }
+
     @Test
     void aRemovalThatStorageRefusesCountsAsPostponed() {
         begin(BucketType.LATEST, 50);
@@ -150,6 +176,10 @@ class SteadyCollectionTest {
             write(KEYS_PER_SECOND);
             world.cluster.pass(Duration.ofSeconds(1));
         }
+        raiseFloor();
+    }
+
+    private void raiseFloor() {
         world.nextRing();
         long version = world.cluster.committedRing().version().packed();
         world.change(edit -> edit.floor(version));

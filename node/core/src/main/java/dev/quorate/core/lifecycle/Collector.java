@@ -206,13 +206,15 @@ public final class Collector {
             pace.follow(Volume.BEHIND);
             walks.postponed(walk.result().oldestLeftSeconds());
         }
+        // Keys that ripen in a pause make the next run longer, so each would wait for several such pauses.
+        boolean busy = behind || walk.isLong() && walk.hasOutlastedTheInterval();
         run.finish(() -> {
             walked(walk, run.inTheWay(), behind);
             walks.postponed(run.oldestLeftSeconds());
             if (walk.plan().scope() == WalkScope.HOME) {
                 walks.leftAtHome(run.oldestLeftSeconds(), run.wasInterrupted());
             }
-            walkAgain(behind && run.hasCollected());
+            walkAgain(busy && run.hasCollected());
         });
     }
 

@@ -41,6 +41,7 @@ final class DueWalk {
     private final HomeKeys home;
     private final Candidates candidates;
     private final int portionKeys;
+    private final long beganNanos;
     private final long deadlineNanos;
     private DueTable.@Nullable Reminder position;
     private boolean complete;
@@ -67,8 +68,8 @@ final class DueWalk {
         this.home = new HomeKeys(node.ring().state().buckets());
         this.candidates = new Candidates(node.table().log2Slots());
         this.portionKeys = local.range().share(lifetimes.config().portionKeys());
-        this.deadlineNanos =
-                node.clock().nanos() + lifetimes.config().longestWalk().toNanos();
+        this.beganNanos = node.clock().nanos();
+        this.deadlineNanos = beganNanos + lifetimes.config().longestWalk().toNanos();
         this.position = plan.fromSeconds() == 0 ? null : new DueTable.Reminder(plan.fromSeconds() - 1, KeyHash.HIGHEST);
         this.complete = plan.fromSeconds() >= plan.ripeSeconds();
     }
@@ -94,6 +95,11 @@ final class DueWalk {
         return lookUps >= portionKeys;
     }
 
+    boolean hasOutlastedTheInterval() {
+        return node.clock().nanos() - beganNanos
+                >= lifetimes.config().interval().toNanos();
+    }
+
     WalkResult result() {
         int stopped = Math.max(plan.fromSeconds(), position == null ? 0 : position.seconds());
         int reached = complete ? plan.ripeSeconds() : stopped;
@@ -115,7 +121,7 @@ final class DueWalk {
     }
 
     private void readPage(Runnable next) {
-        long beganNanos = node.clock().nanos();
+        long pageBeganNanos = node.clock().nanos();
         Watched.whenComplete(
                 local.records().due().page(position, plan.ripeSeconds(), portionKeys), node.loop(), (page, failure) -> {
                     if (page == null) {
@@ -126,7 +132,7 @@ final class DueWalk {
                                 page,
                                 page.last() == null
                                         ? next
-                                        : () -> pace.after(page.reminders().size(), beganNanos, next));
+                                        : () -> pace.after(page.reminders().size(), pageBeganNanos, next));
                     }
                 });
     }
