@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the code that a lost connection needs. Otherwise the client's loop would load dozens of classes at the first loss, while the calls to all
@@ -40,14 +41,12 @@ public final class FailoverWarmUp {
 
     /** Returns whether the class exists. */
     static boolean loadWithNested(String name) {
-        try {
-            // Without initialising it, which could deadlock with the loop's doing so.
-            Class<?> outer = Class.forName(name, false, FailoverWarmUp.class.getClassLoader());
-            for (Class<?> member : outer.getDeclaredClasses()) {
-                loadWithNested(member.getName());
-            }
-        } catch (ClassNotFoundException | LinkageError absent) {
+        Class<?>[] members = loadMembersOf(name);
+        if (members == null) {
             return false;
+        }
+        for (Class<?> member : members) {
+            loadWithNested(member.getName());
         }
         // Reflection does not list anonymous classes, but the compiler numbers them.
         int anonymous = 1;
@@ -55,5 +54,15 @@ public final class FailoverWarmUp {
             anonymous++;
         }
         return true;
+    }
+
+    private static Class<?> @Nullable [] loadMembersOf(String name) {
+        try {
+            // Without initialising it, which could deadlock with the loop's doing so.
+            return Class.forName(name, false, FailoverWarmUp.class.getClassLoader())
+                    .getDeclaredClasses();
+        } catch (ClassNotFoundException | LinkageError absent) {
+            return null;
+        }
     }
 }
