@@ -59,7 +59,7 @@ record Memory(
         return new Memory(seen, unlistedBeside(seen.keySet()), since, highest, failures);
     }
 
-    /** Without the time of its order, only the name shows that. A series has no gaps. */
+    /** A machine without the time of its order is recognised only by its name. A series lists all its machines, so none returns. */
     private boolean mayBeBack(Machine machine, Look look) {
         return machine.since() == null
                 && unlisted.contains(machine.name())

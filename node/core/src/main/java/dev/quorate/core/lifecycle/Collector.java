@@ -207,7 +207,7 @@ public final class Collector {
             walks.postponed(walk.result().oldestLeftSeconds());
         }
         // Keys that ripen in a pause make the next run longer, so each would wait for several such pauses.
-        boolean busy = behind || walk.isLong() && walk.hasOutlastedTheInterval();
+        boolean busy = behind || walk.isLong() && walk.hasLasted(config.interval());
         run.finish(() -> {
             walked(walk, run.inTheWay(), behind);
             walks.postponed(run.oldestLeftSeconds());

@@ -16,6 +16,7 @@ import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.StoredRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,6 @@ final class DueWalk {
     private final Candidates candidates;
     private final int portionKeys;
     private final long beganNanos;
-    private final long deadlineNanos;
     private DueTable.@Nullable Reminder position;
     private boolean complete;
     private boolean unreadable;
@@ -69,7 +69,6 @@ final class DueWalk {
         this.candidates = new Candidates(node.table().log2Slots());
         this.portionKeys = local.range().share(lifetimes.config().portionKeys());
         this.beganNanos = node.clock().nanos();
-        this.deadlineNanos = beganNanos + lifetimes.config().longestWalk().toNanos();
         this.position = plan.fromSeconds() == 0 ? null : new DueTable.Reminder(plan.fromSeconds() - 1, KeyHash.HIGHEST);
         this.complete = plan.fromSeconds() >= plan.ripeSeconds();
     }
@@ -84,7 +83,9 @@ final class DueWalk {
 
     /** Its time ends only after a portion, so that the reminders which it passes over cannot keep every walk from the others. */
     boolean hasEnded() {
-        return complete || unreadable || handled >= portionKeys && node.clock().nanos() - deadlineNanos >= 0;
+        return complete
+                || unreadable
+                || handled >= portionKeys && hasLasted(lifetimes.config().longestWalk());
     }
 
     boolean hasRemindersAhead() {
@@ -95,9 +96,8 @@ final class DueWalk {
         return lookUps >= portionKeys;
     }
 
-    boolean hasOutlastedTheInterval() {
-        return node.clock().nanos() - beganNanos
-                >= lifetimes.config().interval().toNanos();
+    boolean hasLasted(Duration time) {
+        return node.clock().nanos() - beganNanos >= time.toNanos();
     }
 
     WalkResult result() {
