@@ -198,7 +198,10 @@ final class Step {
             return;
         }
         Instant pause = memory.pause(timing, look.now()).orElse(null);
-        if (pause == null) {
+        if (vacancies.doubtful() >= Timing.MOST_FAILURES) {
+            note(vacancies.doubtful() + " machines stay without a known node, so none is ordered."
+                    + " Correct their hosts, or release them yourself [MACHINES_FAIL]");
+        } else if (pause == null) {
             moreAreComing = true;
             actions.add(new Action.Order(rack, total, wanted + " nodes are wanted, and there are " + nodes));
         } else {

@@ -24,6 +24,7 @@ final class Vacancies {
     private final List<Action> actions = new ArrayList<>();
     private final List<Machine> starting = new ArrayList<>();
     private int released;
+    private int doubtful;
 
     /** @param wantsMore whether the rack lacks nodes */
     Vacancies(Look look, Memory memory, Timing timing, String rack, boolean wantsMore, Map<String, String> kept) {
@@ -66,6 +67,11 @@ final class Vacancies {
         return released;
     }
 
+    /** Machines that stay although they may be failed orders. */
+    int doubtful() {
+        return doubtful;
+    }
+
     private @Nullable Action judge(Machine machine, boolean wantsMore) {
         Memory.Sighting seen = memory.of(machine);
         boolean overdue = machine.ended() || memory.age(machine, look.now()).compareTo(timing.patience()) >= 0;
@@ -94,16 +100,18 @@ final class Vacancies {
         }
         // A wrong host in the provider's list looks the same, and releasing that machine would lose a replica.
         List<String> unplaced = look.active().stream()
-                .filter(member -> Look.number(member) > membersBefore(machine)
-                        && look.machineOf(member).isEmpty())
+                .filter(member ->
+                        mayHold(machine, member) && look.machineOf(member).isEmpty())
                 .map(member -> member.getId() + " (host " + member.getHost() + ")")
                 .toList();
         if (!unplaced.isEmpty()) {
+            doubtful++;
             return new Action.Wait("no member has the host " + machine.host() + " of " + machine.name()
                     + ", but it may hold one that is on no listed machine: " + String.join(", ", unplaced)
                     + ". Correct its host, or release it yourself");
         }
         if (lostItsMemberUnderAnotherHost(machine)) {
+            doubtful++;
             return new Action.Wait(
                     machine.name() + " stays: its node may have been replaced under another host than " + machine.host()
                             + ", and may have writes that no other node has. Correct its host, or release it yourself");
@@ -122,20 +130,19 @@ final class Vacancies {
         return mayHaveOldDisk(machine) && replaced().anyMatch(member -> Look.isOn(machine, member));
     }
 
-    /** A machine that is older than this controller may have had any member. */
+    /** Unless a machine is known to be new, it may have had any member. */
     private boolean lostItsMemberUnderAnotherHost(Machine machine) {
         Memory.Sighting seen = memory.of(machine);
-        boolean pastIsUnknown = membersBefore(machine) == 0 && mayHaveOldDisk(machine);
+        boolean pastIsUnknown = mayHaveOldDisk(machine);
         return replaced()
                 .filter(member -> look.machineOf(member).isEmpty())
                 .anyMatch(member -> pastIsUnknown || Look.number(member) == seen.lastMember());
     }
 
-    /** The first sighting of a machine that was ordered long before says nothing about its members. */
-    private int membersBefore(Machine machine) {
-        return machine.since() != null && mayHaveOldDisk(machine)
-                ? 0
-                : memory.of(machine).membersBefore();
+    /** The first sighting says nothing about a machine that was ordered long before, or that may have been stopped with a silent member. */
+    private boolean mayHold(Machine machine, Member member) {
+        boolean mayBeBack = mayHaveOldDisk(machine) && (machine.since() != null || !Step.isHeard(member));
+        return mayBeBack || Look.number(member) > memory.of(machine).membersBefore();
     }
 
     /** Only the time of the order shows that a machine is new. A series has no gaps, and keeps the volumes of released machines. */

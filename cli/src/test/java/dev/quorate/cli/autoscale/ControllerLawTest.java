@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two controllers in virtual time. Each may be killed before any call, or stall there while the other one goes on; machines fail, and new nodes die. */
 class ControllerLawTest {
@@ -196,7 +197,7 @@ class ControllerLawTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, false"})
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void aMachineThatReturnsToTheListWithAnotherHostStays(boolean dated, boolean controllerRestarts) {
         World world = new World(0);
         world.faulty = false;
@@ -216,6 +217,27 @@ class ControllerLawTest {
         assertThat(world.machines).as(KEPT).contains(renamed);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMachineThatMayHoldAnUnlistedMemberStays(boolean diesWithTheControllers) {
+        World world = new World(0);
+        world.faulty = false;
+        world.runFor(Duration.ofMinutes(5));
+        Machine first = world.machines.remove(0);
+        if (diesWithTheControllers) {
+            world.cluster.nodes.get(0).died = world.cluster.now;
+            world.copies[0] = null;
+            world.copies[1] = null;
+        }
+        world.runFor(Duration.ofMinutes(5));
+
+        Machine renamed = new Machine(first.name(), "renamed", first.rack(), null, false);
+        world.machines.add(renamed);
+        world.runFor(Duration.ofMinutes(20));
+
+        assertThat(world.machines).as(KEPT).contains(renamed);
+    }
+
     @Test
     @WithMistakes
     void eachEarlyReleaseIsCaught() {
@@ -227,9 +249,11 @@ class ControllerLawTest {
                         "ONLY_THE_HOST_TELLS",
                         this::aMachineWhoseHostNoLongerMatchesIsNotTakenForAFailedOrder,
                         "THE_AGE_OF_A_MACHINE_IS_IGNORED",
-                        () -> aMachineThatReturnsToTheListWithAnotherHostStays(true, true),
+                        () -> aMachineThatReturnsToTheListWithAnotherHostStays(false, true),
                         "AN_UNLISTED_MACHINE_IS_FORGOTTEN",
-                        () -> aMachineThatReturnsToTheListWithAnotherHostStays(false, false),
+                        () -> aMachineThatMayHoldAnUnlistedMemberStays(false),
+                        "A_SILENT_MEMBER_IS_ELSEWHERE",
+                        () -> aMachineThatMayHoldAnUnlistedMemberStays(true),
                         "NEWLY_LISTED_MEANS_NEW",
                         this::aMachineThatWasMissingFromTheListIsNotTakenForAFailedOrder)
                 .forEach((mistake, test) -> Planted.during(

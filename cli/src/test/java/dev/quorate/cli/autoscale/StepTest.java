@@ -227,6 +227,21 @@ class StepTest {
     }
 
     @Test
+    void machinesThatMayBeFailedOrdersOrReplacedDisksEndTheOrders() {
+        given("");
+        cluster.add("gone", MemberStatus.MEMBER_STATUS_REMOVED);
+        cluster.wanted.put("rack1", 4);
+        for (int order = 0; order < Timing.MOST_FAILURES; order++) {
+            assertThat(done()).isEqualTo("ask for " + (4 + order) + " machines in rack1");
+            machines.add(new Machine("new" + order, "new" + order, "rack1", null, false));
+            assertThat(done()).isEmpty();
+            cluster.now = cluster.now.plus(TIMING.patience());
+        }
+        assertThat(done()).isEmpty();
+        assertThat(reasons()).contains("new0 stays", "[MACHINES_FAIL]");
+    }
+
+    @Test
     void aSeriesShrinksFromItsEndAndGetsRemovedMachinesBack() {
         given("left normal left");
         series = Map.of("rack1", "m");
