@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares writes that were rescued from a disk with what their owners hold now, and applies them if an operator says so (rules.md Y12). They keep their
- * dots and times, so applying is an ordinary merge: it overwrites nothing newer, and a repetition changes nothing. Confined to the first event loop.
+ * dots and times, so applying is an ordinary merge: it overwrites nothing newer, and a repetition changes nothing until the key is collected.
+ * Confined to the first event loop.
  */
 public final class RescueReview {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

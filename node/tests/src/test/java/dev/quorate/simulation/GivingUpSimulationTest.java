@@ -26,6 +26,12 @@ class GivingUpSimulationTest {
     }
 
     @Test
+    void aSetThatTheRescueEmptiesIsCollectedBeforeTheRepetition() {
+        assertThat(Simulation.run(GivingUpPlans.plan(9_001_398), new Subject()).violations())
+                .isEmpty();
+    }
+
+    @Test
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();
         for (long seed : Seeds.simulatedSeeds(14)) {

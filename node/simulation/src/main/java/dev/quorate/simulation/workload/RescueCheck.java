@@ -96,7 +96,10 @@ final class RescueCheck {
                 .filter(fact -> has(stored(home, fact), fact))
                 .forEach(fact -> violated("Y12", fact.key, "the deleted " + fact.value.utf8() + " is back"));
         judge("Y12", left);
-        if (review(wanted, true).contains(RescueFate.APPLIED)) {
+        // Applying can empty a set, whose record is then collected with the trace of its earlier removals.
+        List<StoredRecord> repeated =
+                wanted.stream().filter(record -> !outlivesItsDelete(record)).toList();
+        if (review(repeated, true).contains(RescueFate.APPLIED)) {
             stage.findings().violated("Y12", "", "a write is applied twice");
         }
     }
