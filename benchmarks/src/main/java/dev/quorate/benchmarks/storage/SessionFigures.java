@@ -47,6 +47,7 @@ record SessionFigures(List<SessionMinute> minutes) {
             return (last.collected - before.collected) / seconds();
         }
 
+        /** A lower bound: an early collection finds few keys, and puts beyond this rate take time from it. */
         double sessionsPerSecond() {
             return Math.min(writtenPerSecond(), collectedPerSecond());
         }
@@ -57,7 +58,7 @@ record SessionFigures(List<SessionMinute> minutes) {
 
         String text() {
             return format(
-                    "Sustained sessions a second: %,.0f\nThe last whole collection took the minutes %d to %d, with %,.0f keys written and %,.0f collected a second.",
+                    "Sustained sessions a second: at least %,.0f\nThe last whole collection took the minutes %d to %d, with %,.0f keys written and %,.0f collected a second.",
                     sessionsPerSecond(), before.number + 1, last.number, writtenPerSecond(), collectedPerSecond());
         }
     }

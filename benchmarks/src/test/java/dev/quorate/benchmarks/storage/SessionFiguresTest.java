@@ -11,13 +11,13 @@ class SessionFiguresTest {
     @Test
     void theRateIsThatOfTheLastWholeCollection() {
         assertThat(figures(minute -> 600 * Math.max(0, minute / 8 * 8 - 15)).text())
-                .contains("sessions a second: 10\n", "minutes 25 to 32", "up to 21 minutes");
+                .contains("sessions a second: at least 10\n", "minutes 25 to 32", "up to 21 minutes");
     }
 
     @Test
     void writesThatAreNotCollectedDoNotCount() {
         assertThat(figures(minute -> 180 * Math.max(0, minute / 8 * 8 - 15)).text())
-                .contains("sessions a second: 3\n", "10 keys written and 3 collected");
+                .contains("sessions a second: at least 3\n", "10 keys written and 3 collected");
     }
 
     @Test
