@@ -27,8 +27,11 @@ class GivingUpSimulationTest {
 
     @Test
     void aSetThatTheRescueEmptiesIsCollectedBeforeTheRepetition() {
-        assertThat(Simulation.run(GivingUpPlans.plan(9_001_398), new Subject()).violations())
-                .isEmpty();
+        RunReport report = Simulation.run(GivingUpPlans.plan(9_001_398), new Subject());
+        Sweep sweep = new Sweep();
+        sweep.add(report);
+        assertThat(report.violations()).isEmpty();
+        assertThat(sweep.counter("sim_collected_after_applying_total")).isPositive();
     }
 
     @Test

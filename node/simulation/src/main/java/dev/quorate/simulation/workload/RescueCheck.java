@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Y11: each acknowledged write and delete is in the store. If a single node acknowledged it, it may be among the rescued writes instead
  *   <li>Y12: these are only a disk's own writes since its clients fell back. Applying them brings them into all clusters, removes no other value, brings back
- *       none whose delete is still stored, and does nothing the second time
+ *       none whose delete is still stored, and does nothing the second time, until the key is collected
  * </ul>
  */
 final class RescueCheck {
@@ -99,6 +99,9 @@ final class RescueCheck {
         // Applying can empty a set, whose record is then collected with the trace of its earlier removals.
         List<StoredRecord> repeated =
                 wanted.stream().filter(record -> !outlivesItsDelete(record)).toList();
+        if (repeated.size() < wanted.size()) {
+            stage.calls().met("collected_after_applying");
+        }
         if (review(repeated, true).contains(RescueFate.APPLIED)) {
             stage.findings().violated("Y12", "", "a write is applied twice");
         }
