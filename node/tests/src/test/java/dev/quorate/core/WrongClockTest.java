@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.quorate.core.membership.ClockStatus;
@@ -15,6 +16,7 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.HybridClock;
@@ -74,6 +76,31 @@ class WrongClockTest {
         world.cluster.node(world.a).clockAhead = Duration.ZERO;
         world.cluster.pass(POLL);
         assertThat(status(world, world.a).setAside()).isFalse();
+    }
+
+    @Test
+    void twoClocksThatAreWrongInTurnAreNoMajority() {
+        ManualCluster cluster = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
+        agree(cluster);
+        ClusterClock clock = cluster.node(1).core().shard().replica().node().time();
+        long beforeMillis = clock.wallMillis();
+
+        cluster.node(1).clockAhead = YEAR;
+        cluster.node(1).core().whole().timekeeper().poll();
+        cluster.node(1).clockAhead = Duration.ZERO;
+        cluster.node(2).clockAhead = YEAR;
+        cluster.deliver();
+
+        assertThat(clock.wallMillis()).as("the time").isEqualTo(beforeMillis);
+    }
+
+    @Test
+    @WithMistakes
+    void aNewTimeFromASinglePollIsCaught() {
+        Planted.during(
+                "Z1_ONE_POLL_SETS_A_NEW_TIME",
+                () -> assertThatThrownBy(this::twoClocksThatAreWrongInTurnAreNoMajority)
+                        .hasMessageContaining("the time"));
     }
 
     @Test

@@ -106,6 +106,18 @@ final class ClockPoll {
                 serves ? Trust.ASSUMED : Trust.UNKNOWN, machineOrigin, machineOrigin, TOLERANCE_MILLIS, leadMillis);
     }
 
+    /** Whether the conclusion is a time that neither this node nor a peer has had. A starting node that no peer tells the time has that of its wall clock. */
+    boolean findsNewTime(TimeSetting before) {
+        long origin = conclude(before, false).originMillis();
+        if (ofPeer != null && Math.abs(ofPeer.nearestTo(origin) - origin) <= TOLERANCE_MILLIS) {
+            return false;
+        }
+        if (before.trust() == Trust.AGREED) {
+            return Math.abs(before.originMillis() - origin) > TOLERANCE_MILLIS;
+        }
+        return ofPeer != null || Math.abs(machineOrigin - origin) > TOLERANCE_MILLIS;
+    }
+
     private long ownOrMiddleOf(OriginRange range) {
         return Math.abs(range.nearestTo(machineOrigin) - machineOrigin) <= TOLERANCE_MILLIS
                 ? machineOrigin

@@ -95,7 +95,7 @@ public final class Timekeeper {
     public void poll() {
         if (!polling) {
             polling = true;
-            new PollRound().begin();
+            new PollRound(false).begin();
         }
     }
 
@@ -133,10 +133,12 @@ public final class Timekeeper {
         private final boolean urgent = !clock.isCurrent();
         // Judged at the beginning, so that a pause of this process does not use up the last chance.
         private final boolean overdue = beganNanos - startedNanos >= PATIENCE.toNanos();
+        private final boolean isRepetition;
         private int awaited;
         private boolean over;
 
-        PollRound() {
+        PollRound(boolean isRepetition) {
+            this.isRepetition = isRepetition;
             List<NodeId> voting = electorate.of(node.self(), node.ring().state().withDisks());
             this.peers = voting.stream()
                     .filter(member -> !member.equals(node.self()))
@@ -179,6 +181,15 @@ public final class Timekeeper {
             awaited--;
             over = awaited == 0 || urgent && answers.isDecisive();
             if (over) {
+                concludeOrRepeat();
+            }
+        }
+
+        /** The clocks are read at different moments, so some that were wrong in turn can look like a majority (clocks.md Z1). */
+        private void concludeOrRepeat() {
+            if (!isRepetition && answers.findsNewTime(setting)) {
+                new PollRound(true).begin();
+            } else {
                 conclude(answers, beganNanos, overdue);
             }
         }

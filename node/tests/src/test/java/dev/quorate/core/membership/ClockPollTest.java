@@ -56,6 +56,22 @@ class ClockPollTest {
     }
 
     @Test
+    void aTimeIsNewUnlessTheNodeOrAPeerHasHadIt() {
+        assertThat(poll(3, 0, 4_000, YEAR).findsNewTime(RUNNING)).isTrue();
+        assertThat(poll(3, 0, 4_000, YEAR).findsNewTime(STARTING)).isTrue();
+        assertThat(poll(3, 0, 400, YEAR).findsNewTime(RUNNING)).isFalse();
+        assertThat(poll(3, 0, 400, YEAR).findsNewTime(STARTING)).isFalse();
+
+        ClockPoll afterPause = poll(3, 0, YEAR);
+        afterPause.answered(new ClockReading(YEAR, YEAR, true), 0, 0);
+        assertThat(afterPause.findsNewTime(RUNNING)).isFalse();
+
+        ClockPoll againstPeer = poll(3, 4_000, YEAR);
+        againstPeer.answered(new ClockReading(0, 0, true), 0, 0);
+        assertThat(againstPeer.findsNewTime(STARTING)).isTrue();
+    }
+
+    @Test
     void ofTwoNodesBothMustMove() {
         ClockPoll one = poll(2, YEAR, 0);
 
