@@ -19,10 +19,10 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -78,29 +78,33 @@ public final class ClusterRestore {
             progress.accept("the cluster is restored already, and keeps what was written since");
         }
         state.getWarningsList().forEach(warning -> progress.accept("warning: " + warning));
+        if (!state.getRestored()) {
+            progress.accept("each node fetches its part, and then refuses connections until it has started with it");
+        }
         Duration forStart = Collections.max(List.of(patience, START_PATIENCE));
         long beganNanos = System.nanoTime();
         long soundAtNanos = beganNanos;
         long shownAtNanos = beganNanos;
-        Set<String> seenWell = new HashSet<>();
+        // By id, the last report without a problem.
+        Map<String, RestoredNode> seenWell = new HashMap<>();
         while (!state.getRestored()) {
             state.getNodesList().stream()
                     .filter(node -> node.getProblem().isEmpty())
-                    .forEach(node -> seenWell.add(node.getId()));
+                    .forEach(node -> seenWell.put(node.getId(), node));
             long nanos = System.nanoTime();
             List<RestoredNode> stuck = state.getNodesList().stream()
                     .filter(node -> !node.getProblem().isEmpty()
                             && !request.getWithoutList().contains(node.getId()))
                     .toList();
             boolean mayBeStarting =
-                    stuck.stream().allMatch(node -> node.getTotalBytes() == 0 && seenWell.contains(node.getId()));
+                    stuck.stream().allMatch(node -> node.getTotalBytes() == 0 && seenWell.containsKey(node.getId()));
             if (stuck.isEmpty()) {
                 soundAtNanos = nanos;
             } else if (nanos - soundAtNanos > (mayBeStarting ? forStart : patience).toNanos()) {
                 throw stuck(stuck);
             }
             if (nanos - shownAtNanos >= BETWEEN_LINES.toNanos()) {
-                progress.accept(line(state) + problems(stuck));
+                progress.accept(line(state, seenWell) + problems(stuck));
                 shownAtNanos = nanos;
             }
             // Each call leaves a line in the audit log, so a long restore is asked less often.
@@ -154,8 +158,11 @@ public final class ClusterRestore {
                 .orElseThrow();
     }
 
-    private static String line(RestoreClusterResponse state) {
-        List<RestoredNode> nodes = state.getNodesList();
+    /** A node that is silent reports no sizes, so its earlier report counts. */
+    static String line(RestoreClusterResponse state, Map<String, RestoredNode> earlier) {
+        List<RestoredNode> nodes = state.getNodesList().stream()
+                .map(node -> node.getTotalBytes() == 0 ? earlier.getOrDefault(node.getId(), node) : node)
+                .toList();
         return "fetched "
                 + Quantities.bytes(
                         nodes.stream().mapToLong(RestoredNode::getDoneBytes).sum()) + " of "
