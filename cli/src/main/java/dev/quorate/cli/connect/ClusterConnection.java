@@ -21,7 +21,7 @@ import java.util.Set;
  */
 public final class ClusterConnection implements AutoCloseable {
     private static final String NO_CLIENT_ADDRESS =
-            "start a local cluster with 'kvctl dev up', check it with 'kvctl dev status', or name a node with -e HOST:PORT";
+            "check that the nodes have started, name another with -e HOST:PORT, or start a local cluster with 'kvctl dev up'";
     private static final String NO_ADMIN_ADDRESS =
             "the nodes' admin addresses must be reachable for this command, and a forwarded client port is not enough:"
                     + " check that the nodes run, and use kvctl on a machine that reaches those addresses";

@@ -69,8 +69,10 @@ public record ProtectionGap(String text, String next) {
             case REPLACE -> "The cluster replaces it " + when + ", unless it returns or you run 'kvctl cluster pause'.";
             case VACATE -> "The cluster gives up its disk " + when + ", because " + remedy.reason() + ".";
             case WAIT ->
-                (outlook.isOverdue() ? "The cluster does" : "It is overdue " + when + ", but the cluster will")
-                        + " not replace it, because " + remedy.reason() + ".";
+                (outlook.isOverdue()
+                                ? "The cluster does not replace it"
+                                : "Its replacement is due " + when + ", but would have to wait")
+                        + ", because " + remedy.reason() + ".";
         };
         return new ProtectionGap(outlook.member() + state + step, remedy.next());
     }

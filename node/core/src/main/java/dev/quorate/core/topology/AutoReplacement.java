@@ -69,7 +69,7 @@ final class AutoReplacement {
         }
         for (NodeId joiner : joiners()) {
             if (!isReady(joiner)) {
-                return waiting(new Objection(joiner + " is about to join", STATUS), needsMachine);
+                return waiting(new Objection(joiner + " is about to join", "kvctl cluster plan"), needsMachine);
             }
         }
         TriedPlan attempt = ring.staged().isEmpty() ? alone : replace(ring, member);
