@@ -26,6 +26,7 @@ import dev.quorate.core.version.Sibling;
 import dev.quorate.simulation.ClockMistake;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +56,10 @@ class WrongClockTest {
         return world.replica(node).node().clock().wallMillis();
     }
 
+    private static ClusterClock timeOf(ManualCluster cluster, int node) {
+        return cluster.node(node).core().shard().replica().node().time();
+    }
+
     private static long stampOf(LifecycleWorld world) {
         return ClientCalls.answer(world.get(world.a, 3, null)).siblings().get(0).hybridTime();
     }
@@ -82,7 +87,7 @@ class WrongClockTest {
     void twoClocksThatAreWrongInTurnAreNoMajority() {
         ManualCluster cluster = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
         agree(cluster);
-        ClusterClock clock = cluster.node(1).core().shard().replica().node().time();
+        ClusterClock clock = timeOf(cluster, 1);
         long beforeMillis = clock.wallMillis();
 
         cluster.node(1).clockAhead = YEAR;
@@ -92,6 +97,39 @@ class WrongClockTest {
         cluster.deliver();
 
         assertThat(clock.wallMillis()).as("the time").isEqualTo(beforeMillis);
+    }
+
+    @Test
+    void aStartingNodeDoesNotCountItsClockFromBeforeACorrection() {
+        ManualCluster cluster = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
+        agree(cluster);
+
+        cluster.node(1).clockAhead = YEAR;
+        cluster.node(1).start();
+        cluster.node(1).clockAhead = Duration.ZERO;
+        cluster.node(2).clockAhead = YEAR;
+        cluster.deliver();
+
+        assertThat(timeOf(cluster, 1).isAgreed()).isTrue();
+        assertThat(timeOf(cluster, 1).wallMillis()).isEqualTo(timeOf(cluster, 3).wallMillis());
+    }
+
+    @Test
+    void aLostRepetitionDoesNotLeaveTheTimeFromBeforeASuspend() {
+        ManualCluster cluster = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
+        agree(cluster);
+        ClusterClock clock = timeOf(cluster, 1);
+        long resumedMillis = clock.wallMillis() + MONTH.toMillis();
+        AtomicLong servedAtMillis = new AtomicLong();
+
+        setAll(cluster, MONTH);
+        clock.afterPoll(() -> servedAtMillis.set(clock.wallMillis()));
+        cluster.lose(message -> message.isRequest());
+        cluster.deliver();
+        cluster.heal();
+        cluster.pass(POLL);
+
+        assertThat(servedAtMillis).hasValueGreaterThanOrEqualTo(resumedMillis);
     }
 
     @Test

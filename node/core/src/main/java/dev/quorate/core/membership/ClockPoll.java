@@ -107,7 +107,7 @@ final class ClockPoll {
     }
 
     /** Whether the conclusion is a time that neither this node nor a peer has had. A starting node that no peer tells the time has that of its wall clock. */
-    boolean findsNewTime(TimeSetting before) {
+    boolean findsNewTime(TimeSetting before, long presentMachineOrigin) {
         long origin = conclude(before, false).originMillis();
         if (ofPeer != null && Math.abs(ofPeer.nearestTo(origin) - origin) <= TOLERANCE_MILLIS) {
             return false;
@@ -115,7 +115,7 @@ final class ClockPoll {
         if (before.trust() == Trust.AGREED) {
             return Math.abs(before.originMillis() - origin) > TOLERANCE_MILLIS;
         }
-        return ofPeer != null || Math.abs(machineOrigin - origin) > TOLERANCE_MILLIS;
+        return ofPeer != null || Math.abs(presentMachineOrigin - origin) > TOLERANCE_MILLIS;
     }
 
     private long ownOrMiddleOf(OriginRange range) {
@@ -142,7 +142,7 @@ final class ClockPoll {
         return electorate / 2 + 1;
     }
 
-    private boolean hasMajority() {
+    boolean hasMajority() {
         return walls.size() >= majority();
     }
 

@@ -28,12 +28,16 @@ public final class Timekeeper {
     /** A larger cluster polls less often, so that a node sends no more pings than in a cluster of this size. */
     private static final int MEMBERS_PER_INTERVAL = 10;
 
+    /** Of a poll that has found a new time. Requests may wait for all of them. */
+    private static final int MOST_REPETITIONS = 3;
+
     private final NodeContext node;
     private final ClusterClock clock;
     private final Electorate electorate;
     private final Consumer<TimeSetting> publisher;
     private final MembershipListener listener;
     private final Metrics.Counter moves;
+    private final Metrics.Counter repetitions;
 
     private TimeSetting setting = TimeSetting.AT_START;
     private ClockStatus status = new ClockStatus(Trust.UNKNOWN, 0, false, 0);
@@ -51,6 +55,7 @@ public final class Timekeeper {
 
         Metrics metrics = node.metrics();
         this.moves = metrics.counter("clock_moves_total", "Times that the cluster's time moved by over a second");
+        this.repetitions = metrics.counter("clock_polls_repeated_total", "Polls repeated to confirm a new time");
         metrics.gauge(
                 "clock_offset_millis",
                 "How far the machine's clock is ahead of the cluster's time",
@@ -95,7 +100,7 @@ public final class Timekeeper {
     public void poll() {
         if (!polling) {
             polling = true;
-            new PollRound(false).begin();
+            new PollRound(0).begin();
         }
     }
 
@@ -132,13 +137,14 @@ public final class Timekeeper {
         // Requests wait for the result, so a frozen peer must not hold it up once a majority agrees.
         private final boolean urgent = !clock.isCurrent();
         // Judged at the beginning, so that a pause of this process does not use up the last chance.
-        private final boolean overdue = beganNanos - startedNanos >= PATIENCE.toNanos();
-        private final boolean isRepetition;
+        private final boolean overdue;
+        private final int repetition;
         private int awaited;
         private boolean over;
 
-        PollRound(boolean isRepetition) {
-            this.isRepetition = isRepetition;
+        PollRound(int repetition) {
+            this.repetition = repetition;
+            this.overdue = repetition == 0 && beganNanos - startedNanos >= PATIENCE.toNanos();
             List<NodeId> voting = electorate.of(node.self(), node.ring().state().withDisks());
             this.peers = voting.stream()
                     .filter(member -> !member.equals(node.self()))
@@ -187,8 +193,12 @@ public final class Timekeeper {
 
         /** The clocks are read at different moments, so some that were wrong in turn can look like a majority (clocks.md Z1). */
         private void concludeOrRepeat() {
-            if (!isRepetition && answers.findsNewTime(setting)) {
-                new PollRound(true).begin();
+            boolean inDoubt = repetition == 0
+                    ? answers.findsNewTime(setting, clock.machineOriginMillis())
+                    : !answers.hasMajority();
+            if (inDoubt && repetition < MOST_REPETITIONS) {
+                repetitions.increment();
+                new PollRound(repetition + 1).begin();
             } else {
                 conclude(answers, beganNanos, overdue);
             }

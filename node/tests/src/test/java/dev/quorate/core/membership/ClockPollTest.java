@@ -57,18 +57,18 @@ class ClockPollTest {
 
     @Test
     void aTimeIsNewUnlessTheNodeOrAPeerHasHadIt() {
-        assertThat(poll(3, 0, 4_000, YEAR).findsNewTime(RUNNING)).isTrue();
-        assertThat(poll(3, 0, 4_000, YEAR).findsNewTime(STARTING)).isTrue();
-        assertThat(poll(3, 0, 400, YEAR).findsNewTime(RUNNING)).isFalse();
-        assertThat(poll(3, 0, 400, YEAR).findsNewTime(STARTING)).isFalse();
+        assertThat(poll(3, 0, 4_000, YEAR).findsNewTime(RUNNING, 0)).isTrue();
+        assertThat(poll(3, 0, 4_000, YEAR).findsNewTime(STARTING, 0)).isTrue();
+        assertThat(poll(3, 0, 400, YEAR).findsNewTime(RUNNING, 0)).isFalse();
+        assertThat(poll(3, 0, 400, YEAR).findsNewTime(STARTING, 0)).isFalse();
 
         ClockPoll afterPause = poll(3, 0, YEAR);
         afterPause.answered(new ClockReading(YEAR, YEAR, true), 0, 0);
-        assertThat(afterPause.findsNewTime(RUNNING)).isFalse();
+        assertThat(afterPause.findsNewTime(RUNNING, 0)).isFalse();
 
         ClockPoll againstPeer = poll(3, 4_000, YEAR);
         againstPeer.answered(new ClockReading(0, 0, true), 0, 0);
-        assertThat(againstPeer.findsNewTime(STARTING)).isTrue();
+        assertThat(againstPeer.findsNewTime(STARTING, 4_000)).isTrue();
     }
 
     @Test
