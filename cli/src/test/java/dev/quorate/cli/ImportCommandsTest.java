@@ -210,6 +210,17 @@ final class ImportCommandsTest {
     }
 
     @Test
+    void anIncompleteExportWarnsOfTheFormulasThatItHasPrinted() {
+        List.of("a", "b", "c").forEach(key -> node.store("default", key, "=1+1"));
+        node.pagesLeft = 1;
+
+        Run broken = kvctl("", "export --format csv --retries 0");
+
+        assertThat(broken.out()).contains("=1+1");
+        assertThat(broken.err()).contains("the output is incomplete", "--escape-formulas");
+    }
+
+    @Test
     void formulasStayExactWithAWarningUnlessTheyAreEscaped() {
         node.store("default", "@a", "=1+1");
         node.store("default", "b", "-2+3");

@@ -171,6 +171,9 @@ public final class ExportCommand extends KvctlCommand {
         } catch (CommandFailure failure) {
             // Half a row of a table would look like a whole one.
             text.flush();
+            if (file.equals("-")) {
+                formulas.warning().ifPresent(this::say);
+            }
             throw new CommandFailure(
                     failure.exitCode(),
                     failure.text() + "\n" + (file.equals("-") ? "the output is incomplete" : file + " was not created"),
