@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -33,8 +32,6 @@ public final class ClusterRestore {
     /** The node that is asked reads the store, and then lets each other node try it. */
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(10);
 
-    private static final long FIRST_PAUSE_MILLIS = 250;
-    private static final long LONGEST_PAUSE_MILLIS = 5000;
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(5);
 
     /** A node closes its ports while it copies its tables and starts, whatever patience the operator has with missing ones. */
@@ -107,9 +104,7 @@ public final class ClusterRestore {
                 progress.accept(line(state, seenWell) + problems(stuck));
                 shownAtNanos = nanos;
             }
-            // Each call leaves a line in the audit log, so a long restore is asked less often.
-            Thread.sleep(Math.min(
-                    LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS + TimeUnit.NANOSECONDS.toMillis(nanos - beganNanos) / 50));
+            Thread.sleep(WaitingNodes.pauseMillis(nanos - beganNanos));
             state = next(request, state, forStart);
         }
         var unused = waiting.awaitService();

@@ -13,6 +13,7 @@ import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Asks a node without a ring to found a cluster with the others that wait. The request is safe to repeat, so it is repeated while nodes are missing or late. */
@@ -21,6 +22,7 @@ final class WaitingNodes {
             + " kvctl --ca ca.crt --certificate tls.crt --certificate-key tls.key user token admin";
 
     private static final long PAUSE_MILLIS = 250;
+    private static final long LONGEST_PAUSE_MILLIS = 5000;
 
     /** A node waits ten seconds for a silent seed, and then names it. */
     private static final Duration LEAST_TIMEOUT = Duration.ofSeconds(15);
@@ -48,7 +50,8 @@ final class WaitingNodes {
      */
     <T> Optional<T> found(ClusterConnection.Call<T> request, Duration patience, boolean expected)
             throws InterruptedException {
-        long giveUpAtNanos = System.nanoTime() + patience.toNanos();
+        long beganNanos = System.nanoTime();
+        long giveUpAtNanos = beganNanos + patience.toNanos();
         boolean known = expected;
         String lastSaid = "";
         while (true) {
@@ -90,8 +93,13 @@ final class WaitingNodes {
                 progress.accept("waiting: " + why);
                 lastSaid = why;
             }
-            Thread.sleep(PAUSE_MILLIS);
+            Thread.sleep(pauseMillis(System.nanoTime() - beganNanos));
         }
+    }
+
+    /** Each request leaves a line in the audit log, so the pauses grow with the wait, which they prolong by about a tenth. */
+    static long pauseMillis(long waitedNanos) {
+        return Math.min(LONGEST_PAUSE_MILLIS, PAUSE_MILLIS + TimeUnit.NANOSECONDS.toMillis(waitedNanos) / 10);
     }
 
     private ClusterConnection connect() {

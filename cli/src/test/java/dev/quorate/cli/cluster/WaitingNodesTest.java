@@ -13,7 +13,9 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class WaitingNodesTest {
@@ -49,5 +51,11 @@ class WaitingNodesTest {
         } finally {
             node.shutdownNow();
         }
+    }
+
+    @Test
+    void asksLessOftenTheLongerItWaits() {
+        assertThat(LongStream.of(0, 10, 3600).map(TimeUnit.SECONDS::toNanos).map(WaitingNodes::pauseMillis))
+                .containsExactly(250L, 1250L, 5000L);
     }
 }
