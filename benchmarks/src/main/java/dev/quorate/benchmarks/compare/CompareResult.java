@@ -85,7 +85,7 @@ record CompareResult(
                 + (atRate ? table("Median, ms", "%.2f", turn -> turn.p50Micros() / 1e3) : "")
                 + table("p99, ms", "%.1f", turn -> turn.p99Micros() / 1e3)
                 + table("Nodes' CPU, us/op", "%.1f", Sample::nodesCpu)
-                + totals()
+                + totals() + coldStores()
                 + stores.stream()
                         .map(store -> "- " + store.name() + " (" + store.setting() + "): " + store.promise() + "\n")
                         .collect(Collectors.joining());
@@ -115,14 +115,28 @@ record CompareResult(
                 .column("Store", "%s", StoreFigures::name)
                 .column("Memory, GB", "%.2f", store -> store.median(Sample::residentBytes) / 1e9)
                 .column("Client's CPU, us/op", "%.1f", store -> store.median(Sample::clientCpu))
-                .column(
-                        "Last round to first",
-                        "%s",
-                        store -> ratioText(store.drift(atRate ? Sample::nodesCpu : Sample::throughput)))
+                .column("Last round to first", "%s", store -> ratioText(drift(store)))
                 .column("Deferred work", "%.1f %%", store -> percentOfMachine(store, Sample::deferredCpu))
                 .column("Taken by other stores", "%.1f %%", store -> percentOfMachine(store, Sample::othersCpu))
                 .column("Failed", "%s", store -> store.failed() == 0 ? "0" : store.failures());
         return table.of(stores) + "\n";
+    }
+
+    private Optional<Ratio> drift(StoreFigures store) {
+        return store.drift(atRate ? Sample::nodesCpu : Sample::throughput);
+    }
+
+    private String coldStores() {
+        return stores.stream()
+                .filter(store -> drift(store).filter(this::gainsBeyondItsMargin).isPresent())
+                .map(
+                        store -> "Warning: " + store.name()
+                                + " got faster during the run, so it may not be warm. Raise --warm-up before you rely on its ratios.\n\n")
+                .collect(Collectors.joining());
+    }
+
+    private boolean gainsBeyondItsMargin(Ratio drift) {
+        return drift.error() > 0 && Math.log(drift.mean()) * (atRate ? -1 : 1) > drift.error();
     }
 
     private double percentOfMachine(StoreFigures store, ToDoubleFunction<Sample> cpuMicros) {

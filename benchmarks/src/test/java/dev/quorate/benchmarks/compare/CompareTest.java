@@ -117,6 +117,17 @@ class CompareTest {
     }
 
     @Test
+    void aStoreThatKeepsGettingFasterGetsAWarning() {
+        StoreFigures cold = store("Cold", 10, 100, 100, 100, 140, 150, 160);
+        StoreFigures noisy = store("Noisy", 10, 100, 100, 100, 80, 110, 160);
+        StoreFigures slowing = store("Slowing", 10, 140, 150, 160, 100, 100, 100);
+
+        assertThat(result(noisy, cold, slowing).text())
+                .containsOnlyOnce("Warning:")
+                .contains("Warning: Cold got faster");
+    }
+
+    @Test
     void aSavedRunCanBeShownWithSomeOfItsPeers() {
         CompareResult all = result(OURS, store("Cold 5.0", 10, 1, 1, 1, 1, 1, 1), THEIRS);
 
