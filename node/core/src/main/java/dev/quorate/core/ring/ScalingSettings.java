@@ -62,10 +62,10 @@ public record ScalingSettings(
     }
 
     public ScalingSettings {
-        Check.argument(least >= 1 && least <= MAX_NODES, "least must be 1 to %d, not %d", MAX_NODES, least);
+        Check.argument(least >= 1 && least <= MAX_NODES, "min-nodes must be 1 to %d, not %d", MAX_NODES, least);
         Check.argument(
                 most == 0 || most >= least && most <= MAX_NODES,
-                "most must be from least, which is %d, to %d, or 0 for no autoscaling; not %d",
+                "max-nodes must be from min-nodes, which is %d, to %d, or 0 for no autoscaling; not %d",
                 least,
                 MAX_NODES,
                 most);

@@ -203,7 +203,7 @@ final class Changes {
                 changed = settings.apply(ring.scaling());
                 Check.argument(
                         !changed.isOn() || changed.most() >= ring.table().width(),
-                        "most must be at least the %d replicas, not %d",
+                        "max-nodes must be at least the %d replicas, not %d",
                         ring.table().width(),
                         changed.most());
             } catch (IllegalArgumentException invalid) {

@@ -57,12 +57,12 @@ final class AutoscaleServiceTest {
         update(AutoscaleSettings.newBuilder().setLeast(1).setMost(5).setCapacity(900));
         update(AutoscaleSettings.newBuilder().setAtLeast(reservation(4, inAnHour)));
         Map.of(
-                        AutoscaleSettings.newBuilder().setLeast(6), "most must be from least, which is 6",
-                        AutoscaleSettings.newBuilder().setLeast(-1), "least must be 1 to 10000",
+                        AutoscaleSettings.newBuilder().setLeast(6), "max-nodes must be from min-nodes, which is 6",
+                        AutoscaleSettings.newBuilder().setLeast(-1), "min-nodes must be 1 to 10000",
                         AutoscaleSettings.newBuilder().setTarget(60), "target must be 0.1 to 0.9, not 60.0",
                         AutoscaleSettings.newBuilder().setTarget(Double.NaN), "target must be",
                         AutoscaleSettings.newBuilder().setReplaceAfter(Durations.fromDays(8)), "replace-after",
-                        AutoscaleSettings.newBuilder().setMost(3), "at-least is 4, which is more than most, 3",
+                        AutoscaleSettings.newBuilder().setMost(3), "at-least is 4, which is more than max-nodes, 3",
                         AutoscaleSettings.newBuilder().setAtLeast(reservation(2, Timestamp.getDefaultInstance())),
                                 "must end in the future",
                         AutoscaleSettings.newBuilder().setJoinAfter(com.google.protobuf.Duration.getDefaultInstance()),

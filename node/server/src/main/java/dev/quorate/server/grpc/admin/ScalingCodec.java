@@ -105,7 +105,7 @@ final class ScalingCodec {
                         ProtoValues.duration(change.hasReplaceAfter(), change.getReplaceAfter()), now.replaceAfter()));
         Check.argument(
                 !changed.isOn() || reserved <= changed.most(),
-                "at-least is %d, which is more than most, %d",
+                "at-least is %d, which is more than max-nodes, %d",
                 reserved,
                 changed.most());
         return changed;
