@@ -92,6 +92,8 @@ need_tools() {
         has_valkey || echo "valkey-server $valkey_version"
         has kube-apiserver || echo kubernetes-server
         has helm || echo helm
+        has actionlint || echo actionlint
+        has grpcurl || echo grpcurl
         has_kubectl || echo 'kubectl 1.24 or newer'
     )
     [ -n "$missing" ] || return 0

@@ -12,13 +12,19 @@ jobs:
   seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {name: simulations, tests: -pl node/tests}
+          - {name: laws, tests: "-pl node/server,sdk-java,redis,cli '-Dtest=*LawTest'"}
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 17, cache: maven}
       # Seeds beyond a factor of 1 differ in each run. A failure prints its seed, and the command that replays it.
-      - run: ./mvnw -B -Psoak -Dseeds.factor=5 -pl node/tests -am package
+      - run: ./mvnw -B -Psoak -Dseeds.factor=5 ${{ matrix.tests }} -am package
       - if: failure()
         uses: actions/upload-artifact@v4
-        with: {name: reports, path: '**/target/*-reports'}
+        with: {name: 'reports-${{ matrix.name }}', path: '**/target/*-reports'}
