@@ -131,6 +131,15 @@ class SteadyCollectionTest {
     }
 
     @Test
+    void remindersGoWithTheirKeysWhileClientsKeepStorageHalfFull() {
+        begin(BucketType.LATEST, 50);
+        write(10);
+        world.cluster.nodes().forEach(node -> node.storage.halfFull = true);
+
+        assertThatAllIsCollected();
+    }
+
+    @Test
     void anOwnerThatDoesNotLeadLooksOnlyAtTheOldestWaitingKeysAgain() {
         begin(BucketType.LATEST, 50);
         for (int tried = 0; keys < 1000; tried++) {

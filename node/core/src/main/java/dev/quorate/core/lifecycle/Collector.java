@@ -168,8 +168,8 @@ public final class Collector {
         DueWalk walk = new DueWalk(local, vouching, folding, pace, walks.next(scope(), ripeSeconds));
         walk.gather(portion -> {
             if (portion.isEmpty()) {
-                walked(walk, new TreeSet<>(), walk.hasRemindersAhead());
-                walkAgain(pace.isBehind());
+                walked(walk, new TreeSet<>(), walk.hasRemindersAhead() && walk.hasHandledAPortion());
+                walkAgain(walk.hasRemindersAhead());
             } else {
                 extend(new CollectionRun(local, ownCluster, pace, new Calls(), walk.home(), counters), walk, portion);
             }
@@ -201,7 +201,8 @@ public final class Collector {
 
     private void finish(CollectionRun run, DueWalk walk) {
         // A run that was interrupted shows neither that this node is behind nor that it has caught up.
-        boolean behind = walk.hasRemindersAhead() && (pace.isBehind() || !run.wasInterrupted());
+        boolean behind =
+                walk.hasRemindersAhead() && walk.hasHandledAPortion() && (pace.isBehind() || !run.wasInterrupted());
         if (behind) {
             pace.follow(Volume.BEHIND);
             walks.postponed(walk.result().oldestLeftSeconds());
@@ -211,15 +212,16 @@ public final class Collector {
         run.finish(() -> {
             walked(walk, run.inTheWay(), behind);
             walks.postponed(run.oldestLeftSeconds());
-            if (walk.plan().scope() == WalkScope.HOME) {
-                walks.leftAtHome(run.oldestLeftSeconds(), run.wasInterrupted());
-            }
+            walks.left(walk.plan().scope(), run.oldestLeftSeconds(), run.wasInterrupted());
             walkAgain(busy && run.hasCollected());
         });
     }
 
     private void walked(DueWalk walk, SortedSet<Integer> obstacles, boolean behind) {
         walks.walked(walk.plan(), walk.result());
+        if (walk.hasRemindersAhead() && !walk.hasHandledAPortion()) {
+            walks.passedOver();
+        }
         pace.follow(behind ? Volume.BEHIND : walk.isLong() ? Volume.HIGH : Volume.LOW);
         if (walk.plan().scope() == WalkScope.ALL) {
             inTheWay = obstacles;

@@ -81,11 +81,15 @@ final class DueWalk {
         return home;
     }
 
-    /** Its time ends only after a portion, so that the reminders which it passes over cannot keep every walk from the others. */
+    /** Its time ends only once it has passed all reminders of its first second, so that the next walk gets further. */
     boolean hasEnded() {
-        return complete
-                || unreadable
-                || handled >= portionKeys && hasLasted(lifetimes.config().longestWalk());
+        return !hasRemindersAhead()
+                || stoppedSeconds() > plan.fromSeconds()
+                        && hasLasted(lifetimes.config().longestWalk());
+    }
+
+    boolean hasHandledAPortion() {
+        return handled >= portionKeys;
     }
 
     boolean hasRemindersAhead() {
@@ -100,15 +104,19 @@ final class DueWalk {
         return node.clock().nanos() - beganNanos >= time.toNanos();
     }
 
+    private int stoppedSeconds() {
+        return Math.max(plan.fromSeconds(), position == null ? 0 : position.seconds());
+    }
+
     WalkResult result() {
-        int stopped = Math.max(plan.fromSeconds(), position == null ? 0 : position.seconds());
+        int stopped = stoppedSeconds();
         int reached = complete ? plan.ripeSeconds() : stopped;
         int oldest = complete || stopped == 0 ? oldestLeftSeconds : Math.min(oldestLeftSeconds, stopped);
         if (plan.scope() == WalkScope.NONE) {
             // No later walk of this scope would go back to the removals that storage has refused.
             reached = Math.min(reached, oldestRefusedSeconds);
         }
-        return new WalkResult(reached, oldest, oldestOpenSeconds, bytesForLinks);
+        return new WalkResult(reached, hasRemindersAhead(), oldest, oldestOpenSeconds, bytesForLinks);
     }
 
     /** Walks on until it has a portion or {@link #hasEnded}. */
@@ -222,8 +230,9 @@ final class DueWalk {
         return bucket != null && bucket.longestLifeSeconds() != 0;
     }
 
+    /** As urgent as a removal. Otherwise the reminders of removed keys would pile up for as long as clients keep storage busy. */
     private void replace(DueTable.Reminder reminder, @Nullable StoredRecord record) {
-        if (node.storage().refusal(Storage.WriteKind.BACKGROUND_DELETE) == null) {
+        if (node.storage().refusal(Storage.WriteKind.CLIENT_DELETE) == null) {
             handled++;
             local.records().replaceReminder(reminder, record);
         } else {

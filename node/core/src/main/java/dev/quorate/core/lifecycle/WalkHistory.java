@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * What the walks of one shard have left behind, and where the next one begins. Keys that wait for a member or a link may pile up for weeks, so a walk that
- * cannot gather them continues where the last one ended. All seconds are those of reminders. Confined to the event loop.
+ * cannot gather them continues where the last one ended, and so does one that follows a walk whose time ran out. All seconds are those of reminders. Confined to the event loop.
  */
 final class WalkHistory {
     /** The keys that a walk gathers. */
@@ -25,17 +25,28 @@ final class WalkHistory {
 
     /**
      * @param reachedSeconds the walk has met all reminders before this second
+     * @param remindersAhead whether it could have walked on
      * @param oldestLeftSeconds of the keys that it should have gathered and did not; {@link DueTable#NEVER} if there is none
      * @param oldestOpenSeconds of the reminders that it left in place and that wait for no link
      * @param bytesForLinks of the records that wait for a link, and that no earlier walk has met
      */
-    record WalkResult(int reachedSeconds, int oldestLeftSeconds, int oldestOpenSeconds, long bytesForLinks) {}
+    record WalkResult(
+            int reachedSeconds,
+            boolean remindersAhead,
+            int oldestLeftSeconds,
+            int oldestOpenSeconds,
+            long bytesForLinks) {}
 
     private final long revisitSeconds;
     private int knownBeforeSeconds;
     private int oldestLeftSeconds = DueTable.NEVER;
     private int revisitedAtSeconds;
     private boolean revisiting;
+    private boolean caughtUp = true;
+    private int allFromSeconds;
+    private int recentFromSeconds;
+    private boolean recentIsNext;
+    private boolean walksRecent;
     // The rest concerns the walks for home keys since the links last answered.
     private int homeFromSeconds;
     private int homeKnownBeforeSeconds;
@@ -51,23 +62,46 @@ final class WalkHistory {
         // The clock may have been set back.
         knownBeforeSeconds = Math.min(knownBeforeSeconds, ripeSeconds);
         homeFromSeconds = Math.min(homeFromSeconds, ripeSeconds);
+        allFromSeconds = Math.min(allFromSeconds, ripeSeconds);
+        walksRecent = recentIsNext;
+        recentIsNext = false;
+        if (walksRecent) {
+            int from = (int) Math.max(Math.min(recentFromSeconds, ripeSeconds), ripeSeconds - revisitSeconds);
+            return new WalkPlan(scope, from, from, ripeSeconds);
+        }
+        revisitIfDue(scope, ripeSeconds);
+        return switch (scope) {
+            case ALL -> new WalkPlan(scope, allFromSeconds, revisiting ? 0 : knownBeforeSeconds, ripeSeconds);
+            case HOME -> new WalkPlan(scope, homeFromSeconds, homeKnownBeforeSeconds, ripeSeconds);
+            case NONE -> new WalkPlan(scope, knownBeforeSeconds, knownBeforeSeconds, ripeSeconds);
+        };
+    }
+
+    /** A revisit may take several walks. The period counts from its end, or a long one would never get to the present. */
+    private void revisitIfDue(WalkScope scope, int ripeSeconds) {
         if (revisiting) {
-            // The period counts from the end of a revisit, or a long one would leave no time for other walks.
             revisitedAtSeconds = ripeSeconds;
+        }
+        if (!caughtUp) {
+            return;
         }
         revisiting = scope != WalkScope.NONE && Math.abs(ripeSeconds - revisitedAtSeconds) >= revisitSeconds;
         if (revisiting) {
             homeFromSeconds = Math.min(homeFromSeconds, oldestOpenSeconds);
             oldestOpenSeconds = DueTable.NEVER;
         }
-        return switch (scope) {
-            case ALL -> new WalkPlan(scope, 0, revisiting ? 0 : knownBeforeSeconds, ripeSeconds);
-            case HOME -> new WalkPlan(scope, homeFromSeconds, homeKnownBeforeSeconds, ripeSeconds);
-            case NONE -> new WalkPlan(scope, knownBeforeSeconds, knownBeforeSeconds, ripeSeconds);
-        };
     }
 
     void walked(WalkPlan plan, WalkResult result) {
+        if (walksRecent) {
+            // The other walks will meet these reminders too, and account for them.
+            recentFromSeconds = result.reachedSeconds;
+            return;
+        }
+        caughtUp = !result.remindersAhead;
+        if (plan.scope == WalkScope.ALL) {
+            allFromSeconds = caughtUp ? 0 : result.reachedSeconds;
+        }
         knownBeforeSeconds = Math.max(knownBeforeSeconds, result.reachedSeconds);
         if (oldestLeftSeconds >= plan.fromSeconds) {
             oldestLeftSeconds = result.oldestLeftSeconds;
@@ -80,17 +114,24 @@ final class WalkHistory {
         }
     }
 
+    /** The latest walk has spent its time on keys that it cannot gather. Passing them all may take hours, so every second walk takes the latest period. */
+    void passedOver() {
+        recentIsNext = !walksRecent;
+    }
+
     /** The run of the latest walk has left keys, of which the oldest ended then. */
     void postponed(int oldestSeconds) {
         oldestLeftSeconds = Math.min(oldestLeftSeconds, oldestSeconds);
     }
 
-    /** A run has left home keys from this second on. They wait for the next revisit, unless only an answer was missing. */
-    void leftAtHome(int seconds, boolean interrupted) {
-        if (interrupted) {
+    /** A run has left keys from this second on. They wait until a walk goes back, unless only an answer was missing. */
+    void left(WalkScope scope, int seconds, boolean interrupted) {
+        if (scope == WalkScope.HOME && interrupted) {
             homeFromSeconds = Math.min(homeFromSeconds, seconds);
-        } else {
+        } else if (scope == WalkScope.HOME) {
             oldestOpenSeconds = Math.min(oldestOpenSeconds, seconds);
+        } else if (interrupted) {
+            allFromSeconds = Math.min(allFromSeconds, seconds);
         }
     }
 

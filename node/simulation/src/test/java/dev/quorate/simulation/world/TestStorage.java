@@ -30,6 +30,9 @@ public final class TestStorage implements Storage {
 
     public boolean flushing;
 
+    /** Whether the storage refuses background work, as a real one does whose queue is half full. */
+    public boolean halfFull;
+
     /** Whether scratch files can be written and read. */
     public boolean scratchWorks = true;
 
@@ -314,6 +317,9 @@ public final class TestStorage implements Storage {
 
     @Override
     public @Nullable Pressure refusal(WriteKind kind) {
+        if (halfFull && (kind == WriteKind.BACKGROUND || kind == WriteKind.BACKGROUND_DELETE)) {
+            return Pressure.OVERLOADED;
+        }
         return refusal != null ? refusal : storage.refusal(kind);
     }
 

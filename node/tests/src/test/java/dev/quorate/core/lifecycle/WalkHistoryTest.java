@@ -8,6 +8,8 @@ import dev.quorate.core.lifecycle.WalkHistory.WalkResult;
 import dev.quorate.core.lifecycle.WalkHistory.WalkScope;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class WalkHistoryTest {
     private final WalkHistory history = new WalkHistory(Duration.ofSeconds(100));
@@ -51,10 +53,54 @@ class WalkHistoryTest {
         assertThat(walk(WalkScope.HOME, 1020, NEVER, NEVER)).isEqualTo(1000);
     }
 
+    @Test
+    void aWalkWhoseTimeRanOutIsContinuedUntilOneReachesThePresent() {
+        assertThat(walkUpTo(WalkScope.ALL, 1000, 300)).isZero();
+        assertThat(walkUpTo(WalkScope.ALL, 1200, 600)).isEqualTo(300);
+        history.left(WalkScope.ALL, 450, true);
+        assertThat(walkUpTo(WalkScope.ALL, 1400, 900)).isEqualTo(450);
+        history.left(WalkScope.ALL, 500, false);
+        assertThat(walkUpTo(WalkScope.ALL, 1600, 1600)).isEqualTo(900);
+        assertThat(walkUpTo(WalkScope.ALL, 1610, 1610)).isZero();
+    }
+
+    @Test
+    void aRevisitOfSeveralWalksIsNotBegunAgainBeforeItsEnd() {
+        walk(WalkScope.HOME, 1000, NEVER, 10);
+        walk(WalkScope.HOME, 1010, NEVER, NEVER);
+        WalkPlan revisit = history.next(WalkScope.HOME, 1200);
+        history.walked(revisit, new WalkResult(400, true, NEVER, 10, 0));
+
+        assertThat(revisit.fromSeconds()).isEqualTo(10);
+        assertThat(walkUpTo(WalkScope.HOME, 1400, 800)).isEqualTo(400);
+        assertThat(walkUpTo(WalkScope.HOME, 1600, 1600)).isEqualTo(800);
+        assertThat(walkUpTo(WalkScope.HOME, 1800, 1800)).isEqualTo(1600);
+        assertThat(walkUpTo(WalkScope.HOME, 1900, 1900)).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void walksThatPassOverOldKeysTakeTurnsWithWalksForRecentOnes(WalkScope scope) {
+        walkUpTo(scope, 1000, 300);
+        history.passedOver();
+        assertThat(walkUpTo(scope, 1010, 990)).isEqualTo(910);
+        history.passedOver();
+        assertThat(walkUpTo(scope, 1020, 600)).isEqualTo(300);
+        history.passedOver();
+        assertThat(walkUpTo(scope, 1030, 1030)).isEqualTo(990);
+        assertThat(walkUpTo(scope, 1040, 1040)).isEqualTo(600);
+    }
+
+    private int walkUpTo(WalkScope scope, int ripeSeconds, int reachedSeconds) {
+        WalkPlan plan = history.next(scope, ripeSeconds);
+        history.walked(plan, new WalkResult(reachedSeconds, reachedSeconds < ripeSeconds, NEVER, NEVER, 0));
+        return plan.fromSeconds();
+    }
+
     /** Returns where the walk began. */
     private int walk(WalkScope scope, int ripeSeconds, int oldestLeft, int oldestOpen) {
         WalkPlan plan = history.next(scope, ripeSeconds);
-        history.walked(plan, new WalkResult(ripeSeconds, oldestLeft, oldestOpen, 0));
+        history.walked(plan, new WalkResult(ripeSeconds, false, oldestLeft, oldestOpen, 0));
         return plan.fromSeconds();
     }
 }
