@@ -12,7 +12,7 @@ public enum RateLimit {
             "A link is over a minute behind, and sends as much as it may.",
             "raise links.bytesPerSecond if the network has room"),
     HINTS(
-            "The hints for this node need over ten minutes at the highest rate that it accepts.",
+            "The hints for this node need over ten minutes at the rate that it accepts.",
             "raise handoff.keysPerSecond and handoff.bytesPerSecond if the node has room"),
     REPAIR(
             "Repair has lately spent most of its time waiting for its rate.",

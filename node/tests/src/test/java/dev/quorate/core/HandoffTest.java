@@ -57,6 +57,20 @@ class HandoffTest {
     }
 
     @Test
+    void anOwnerUnderPressureJudgesThatByTheRateThatItAccepts() {
+        LifecycleWorld world = new LifecycleWorld();
+        Shard owner = world.cluster.node(world.b).core().shard();
+        PeerRequest backlog = new PeerRequest.AskHintCredits(1_000_000, 1 << 20);
+        world.send(world.b, backlog);
+        assertThat(owner.isAt(RateLimit.HINTS)).isFalse();
+
+        world.cluster.node(world.b).storage.load = 60;
+        world.cluster.pass(Duration.ofSeconds(2));
+        world.send(world.b, backlog);
+        assertThat(owner.isAt(RateLimit.HINTS)).isTrue();
+    }
+
+    @Test
     void anOwnerThatComesBackReceivesItsHintsWhichAreThenDeleted() {
         stop(second, third);
         put("v", 3);

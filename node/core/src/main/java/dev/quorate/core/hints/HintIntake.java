@@ -131,9 +131,9 @@ final class HintIntake {
     }
 
     boolean isAtLimit() {
-        return announcedKeys() > LONG_DELIVERY.toSeconds() * config.keysPerSecond()
-                || backlogs.values().stream().mapToLong(SenderBacklog::bytes).sum() / LONG_DELIVERY.toSeconds()
-                        > config.bytesPerSecond();
+        double seconds = LONG_DELIVERY.toSeconds() * rate.lastingPart();
+        return announcedKeys() > seconds * config.keysPerSecond()
+                || backlogs.values().stream().mapToLong(SenderBacklog::bytes).sum() > seconds * config.bytesPerSecond();
     }
 
     private void expireLeases() {

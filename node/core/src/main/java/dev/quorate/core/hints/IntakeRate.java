@@ -24,6 +24,7 @@ final class IntakeRate {
     private long lookedAtNanos;
     private long steppedAtNanos;
     private long cuts;
+    private boolean growing = true;
 
     IntakeRate(Clock clock, int most) {
         this.clock = clock;
@@ -43,6 +44,7 @@ final class IntakeRate {
         long nowNanos = clock.nanos();
         if (nowNanos - lookedAtNanos > FORGOTTEN_NANOS) {
             rate = least;
+            growing = true;
             steppedAtNanos = nowNanos;
         }
         lookedAtNanos = nowNanos;
@@ -50,10 +52,11 @@ final class IntakeRate {
             return;
         }
         steppedAtNanos = nowNanos;
+        growing = pressure == 0;
         if (pressure >= 1) {
             rate = Math.max(least, rate * CUT);
             cuts++;
-        } else if (pressure == 0) {
+        } else if (growing) {
             rate = Math.min(most, rate * GROWTH);
         }
     }
@@ -65,6 +68,11 @@ final class IntakeRate {
     /** The share of the maximum rate, 0 to 1. */
     double part() {
         return rate / most;
+    }
+
+    /** The share at which the rate will stay if the load does. */
+    double lastingPart() {
+        return growing ? 1 : part();
     }
 
     /** How often the rate was halved. */
