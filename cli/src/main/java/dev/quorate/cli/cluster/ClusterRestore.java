@@ -82,12 +82,9 @@ public final class ClusterRestore {
         long beganNanos = System.nanoTime();
         long soundAtNanos = beganNanos;
         long shownAtNanos = beganNanos;
-        // By id, the last report without a problem.
         Map<String, RestoredNode> seenWell = new HashMap<>();
         while (!state.getRestored()) {
-            state.getNodesList().stream()
-                    .filter(node -> node.getProblem().isEmpty())
-                    .forEach(node -> seenWell.put(node.getId(), node));
+            remember(state, seenWell);
             long nanos = System.nanoTime();
             List<RestoredNode> stuck = state.getNodesList().stream()
                     .filter(node -> !node.getProblem().isEmpty()
@@ -151,6 +148,23 @@ public final class ClusterRestore {
         };
         return waiting.found(StoreProblems.ofThisRelease(patient), patience, true)
                 .orElseThrow();
+    }
+
+    /** Notes each report without a problem by the node's id. A node that has started reports no sizes, so it keeps those that it had. */
+    static void remember(RestoreClusterResponse state, Map<String, RestoredNode> earlier) {
+        for (RestoredNode node : state.getNodesList()) {
+            if (node.getProblem().isEmpty()) {
+                earlier.merge(
+                        node.getId(),
+                        node,
+                        (before, now) -> now.getFetched() && now.getTotalBytes() == 0
+                                ? now.toBuilder()
+                                        .setDoneBytes(before.getTotalBytes())
+                                        .setTotalBytes(before.getTotalBytes())
+                                        .build()
+                                : now);
+            }
+        }
     }
 
     /** A node that is silent reports no sizes, so its earlier report counts. */
