@@ -49,12 +49,12 @@ import picocli.CommandLine.Option;
             ColdStartTrial.METHOD,
             "",
             "Examples:",
-            "  benchmarks/compare --save comparison.json --svg comparison.svg",
+            "  benchmarks/compare --save comparison.json",
             "  kvctl bench compare --peers valkey --mixes A --keys uniform --value-sizes 100",
             "  kvctl bench compare --peers valkey --mixes A,B --value-sizes 100 --margin 10%%",
             "  kvctl bench compare --rate 1000,5%%,25%%",
             "  kvctl bench compare --cold-start 2m --rate 1200",
-            "  kvctl bench compare --from comparison.json --svg comparison.svg",
+            "  kvctl bench compare --from comparison.json --peers valkey,etcd --svg comparison.svg",
             "  kvctl bench compare --gateway"
         })
 public final class BenchCompareCommand extends OwnNodesCommand {

@@ -264,9 +264,9 @@ public final class BenchJoinCommand extends OwnNodesCommand {
                 new LargeGroupTrial(cluster, trial, load, duration, count * (BenchKey.sizeBytes() + valueSize));
         load.start();
         try {
-            say("repairing the group");
+            say("repairing the partition");
             large.repair();
-            say("moving the group");
+            say("moving the partition");
             large.move();
         } finally {
             load.stop();
@@ -275,7 +275,8 @@ public final class BenchJoinCommand extends OwnNodesCommand {
         json.addProperty("groupKeys", count);
         json.addProperty("rate", Math.round(rate));
         json.add("largeGroup", large.json());
-        return report(json, format("A group of %,d keys, beside %,.0f operations/s.\n\n", count, rate) + large.text());
+        return report(
+                json, format("A partition of %,d keys, beside %,.0f operations/s.\n\n", count, rate) + large.text());
     }
 
     private void joinAndLeave(JoinTrial trial, ServerProcesses first, int count)

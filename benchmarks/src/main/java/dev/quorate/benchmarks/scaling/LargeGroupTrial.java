@@ -96,7 +96,7 @@ final class LargeGroupTrial {
         Slices slices = Slices.seconds(others, WhenLate.MERGE);
         double busiestBytes = 0;
         for (int calmInARow = 0; trafficBytes < enoughBytes || calmInARow < CALM_SECONDS; ) {
-            trial.requirePatience(seconds.size(), "the group is not copied");
+            trial.requirePatience(seconds.size(), "the partition is not copied");
             Second second = nextSecond(slices);
             seconds.add(second);
             busiestBytes = Math.max(busiestBytes, second.trafficBytes);
@@ -128,7 +128,7 @@ final class LargeGroupTrial {
     }
 
     String text() {
-        Table table = new Table("THE GROUP IS", "TIME", "P99 OF OTHER KEYS", "BEFORE AND AFTER", "RATIO", "FAILED");
+        Table table = new Table("THE PARTITION IS", "TIME", "P99 OF OTHER KEYS", "BEFORE AND AFTER", "RATIO", "FAILED");
         for (Copy copy : copies) {
             table.row(
                     copy.name,

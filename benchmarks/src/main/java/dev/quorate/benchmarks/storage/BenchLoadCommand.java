@@ -230,10 +230,10 @@ public final class BenchLoadCommand extends OwnNodesCommand {
             grouped.createBucket(GROUPED_BUCKET, KeyGroups.of(count), true);
             ordinary.createBucket(GROUPED_BUCKET, KeyGroups.of(count), false);
             Ratio ratio = takeTurns(
-                    new Side(format("In %,d groups", Math.min(count, keys)), grouped),
+                    new Side(format("In %,d partitions", Math.min(count, keys)), grouped),
                     new Side("In an ordinary bucket", ordinary),
                     GROUPED_BUCKET);
-            text.append("\nPuts a second in groups, to those in an ordinary bucket: " + ratio.text() + "\n");
+            text.append("\nPuts a second in partitions, to those in an ordinary bucket: " + ratio.text() + "\n");
         }
     }
 
