@@ -68,6 +68,22 @@ class LongWalkTest {
         assertThat(status().overdueSeconds()).isGreaterThan(30);
     }
 
+    @Test
+    void aWalkThatIsTooSlowForOnePortionIsBehind() {
+        LifecycleConfig times = times(Duration.ofHours(1)).withPortionKeys(KEYS);
+        world = new LifecycleWorld("default", times);
+        slowWalksDown();
+        for (String key : keysOfTheFirstOwner(world.key().bucketId())) {
+            ClientCalls.wrote(world.cluster, world.a, ManualCluster.delete(key));
+            world.cluster.pass(Duration.ofMillis(10));
+        }
+        world.collect();
+        world.collect();
+
+        assertThat(storage().content(Table.DATA).size()).isBetween(1, KEYS - 1);
+        assertThat(status().behind()).isTrue();
+    }
+
     private static LifecycleConfig times(Duration takeOver) {
         Duration second = Duration.ofSeconds(1);
         Duration ripening = Duration.ofSeconds(2);

@@ -73,7 +73,8 @@ final class CollectionRun {
     private boolean withLinks;
     private boolean withoutLinks;
     private boolean interrupted;
-    private boolean hasCollected;
+    private long collectedKeys;
+    private long postponedKeys;
     private int repetitions;
     private int oldestLeftSeconds = DueTable.NEVER;
 
@@ -112,7 +113,11 @@ final class CollectionRun {
     }
 
     boolean hasCollected() {
-        return hasCollected;
+        return collectedKeys > 0;
+    }
+
+    boolean hasCollectedMost() {
+        return collectedKeys > postponedKeys;
     }
 
     boolean takesMore() {
@@ -344,7 +349,7 @@ final class CollectionRun {
         if (confirmed.isEmpty()) {
             then.run();
         } else {
-            hasCollected = true;
+            collectedKeys += confirmed.cardinality();
             PeerRequest.Collect request = new PeerRequest.Collect(first.batch().keys(confirmed));
             ask(needsLinks(first.batch()), empty, cluster -> request, PeerReply.Pong.class, answers -> then.run());
         }
@@ -405,6 +410,7 @@ final class CollectionRun {
     private void postpone(int keys, int oldestSeconds) {
         if (keys > 0) {
             counters.postponed().add(keys);
+            postponedKeys += keys;
             oldestLeftSeconds = Math.min(oldestLeftSeconds, oldestSeconds);
         }
     }

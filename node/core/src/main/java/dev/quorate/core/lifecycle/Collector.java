@@ -168,7 +168,7 @@ public final class Collector {
         DueWalk walk = new DueWalk(local, vouching, folding, pace, walks.next(scope(), ripeSeconds));
         walk.gather(portion -> {
             if (portion.isEmpty()) {
-                walked(walk, new TreeSet<>(), walk.hasRemindersAhead() && walk.hasHandledAPortion());
+                walked(walk, new TreeSet<>(), walk.hasWorkAhead());
                 walkAgain(walk.hasRemindersAhead());
             } else {
                 extend(new CollectionRun(local, ownCluster, pace, new Calls(), walk.home(), counters), walk, portion);
@@ -201,8 +201,7 @@ public final class Collector {
 
     private void finish(CollectionRun run, DueWalk walk) {
         // A run that was interrupted shows neither that this node is behind nor that it has caught up.
-        boolean behind =
-                walk.hasRemindersAhead() && walk.hasHandledAPortion() && (pace.isBehind() || !run.wasInterrupted());
+        boolean behind = walk.hasWorkAhead() && (pace.isBehind() || !run.wasInterrupted());
         if (behind) {
             pace.follow(Volume.BEHIND);
             walks.postponed(walk.result().oldestLeftSeconds());
@@ -213,14 +212,17 @@ public final class Collector {
             walked(walk, run.inTheWay(), behind);
             walks.postponed(run.oldestLeftSeconds());
             walks.left(walk.plan().scope(), run.oldestLeftSeconds(), run.wasInterrupted());
+            if (run.hasCollectedMost()) {
+                walks.collected(walk.plan().scope());
+            }
             walkAgain(busy && run.hasCollected());
         });
     }
 
     private void walked(DueWalk walk, SortedSet<Integer> obstacles, boolean behind) {
         walks.walked(walk.plan(), walk.result());
-        if (walk.hasRemindersAhead() && !walk.hasHandledAPortion()) {
-            walks.passedOver();
+        if (walk.hasPassedOver()) {
+            walks.passedOver(walk.plan().scope());
         }
         pace.follow(behind ? Volume.BEHIND : walk.isLong() ? Volume.HIGH : Volume.LOW);
         if (walk.plan().scope() == WalkScope.ALL) {

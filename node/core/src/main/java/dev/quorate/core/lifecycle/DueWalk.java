@@ -49,6 +49,7 @@ final class DueWalk {
     private long lookUps;
     // Keys that it has gathered, and reminders that it has dropped or moved.
     private long handled;
+    private long waitingKeys;
     private int keysOfOthers;
     private long vainLooks;
     private boolean askedForFloor;
@@ -88,8 +89,14 @@ final class DueWalk {
                         && hasLasted(lifetimes.config().longestWalk());
     }
 
-    boolean hasHandledAPortion() {
-        return handled >= portionKeys;
+    /** Whether its time has run out on keys that wait for a member or a link. */
+    boolean hasPassedOver() {
+        return hasRemindersAhead() && handled < Math.min(waitingKeys, portionKeys);
+    }
+
+    /** Whether more work was due than it could do. */
+    boolean hasWorkAhead() {
+        return hasRemindersAhead() && !hasPassedOver();
     }
 
     boolean hasRemindersAhead() {
@@ -273,6 +280,8 @@ final class DueWalk {
         }
         if (possible) {
             leaveOpen(reminder);
+        } else {
+            waitingKeys++;
         }
         vainLooks++;
         return false;

@@ -2,10 +2,11 @@ package dev.quorate.core.lifecycle;
 
 import dev.quorate.core.storage.DueTable;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the walks of one shard have left behind, and where the next one begins. Keys that wait for a member or a link may pile up for weeks, so a walk that
- * cannot gather them continues where the last one ended, and so does one that follows a walk whose time ran out. All seconds are those of reminders. Confined to the event loop.
+ * cannot gather them continues where the last one ended, and so does one that follows a walk whose time ran out in vain. All seconds are those of reminders. Confined to the event loop.
  */
 final class WalkHistory {
     /** The keys that a walk gathers. */
@@ -42,10 +43,11 @@ final class WalkHistory {
     private int oldestLeftSeconds = DueTable.NEVER;
     private int revisitedAtSeconds;
     private boolean revisiting;
-    private boolean caughtUp = true;
+    private boolean passEnded = true;
     private int allFromSeconds;
     private int recentFromSeconds;
-    private boolean recentIsNext;
+    // The scope of the next walk, if that is one for the recent keys.
+    private @Nullable WalkScope recentIsNext;
     private boolean walksRecent;
     // The rest concerns the walks for home keys since the links last answered.
     private int homeFromSeconds;
@@ -63,11 +65,13 @@ final class WalkHistory {
         knownBeforeSeconds = Math.min(knownBeforeSeconds, ripeSeconds);
         homeFromSeconds = Math.min(homeFromSeconds, ripeSeconds);
         allFromSeconds = Math.min(allFromSeconds, ripeSeconds);
-        walksRecent = recentIsNext;
-        recentIsNext = false;
-        if (walksRecent) {
+        WalkScope recent = recentIsNext;
+        recentIsNext = null;
+        walksRecent = recent != null;
+        if (recent != null) {
             int from = (int) Math.max(Math.min(recentFromSeconds, ripeSeconds), ripeSeconds - revisitSeconds);
-            return new WalkPlan(scope, from, from, ripeSeconds);
+            // Never for all keys: a run that happens to need no link would count as an answer of the links.
+            return new WalkPlan(scope == WalkScope.NONE ? scope : recent, from, from, ripeSeconds);
         }
         revisitIfDue(scope, ripeSeconds);
         return switch (scope) {
@@ -82,7 +86,7 @@ final class WalkHistory {
         if (revisiting) {
             revisitedAtSeconds = ripeSeconds;
         }
-        if (!caughtUp) {
+        if (!passEnded) {
             return;
         }
         revisiting = scope != WalkScope.NONE && Math.abs(ripeSeconds - revisitedAtSeconds) >= revisitSeconds;
@@ -98,9 +102,9 @@ final class WalkHistory {
             recentFromSeconds = result.reachedSeconds;
             return;
         }
-        caughtUp = !result.remindersAhead;
+        passEnded = !result.remindersAhead;
         if (plan.scope == WalkScope.ALL) {
-            allFromSeconds = caughtUp ? 0 : result.reachedSeconds;
+            allFromSeconds = passEnded ? 0 : result.reachedSeconds;
         }
         knownBeforeSeconds = Math.max(knownBeforeSeconds, result.reachedSeconds);
         if (oldestLeftSeconds >= plan.fromSeconds) {
@@ -115,8 +119,16 @@ final class WalkHistory {
     }
 
     /** The latest walk has spent its time on keys that it cannot gather. Passing them all may take hours, so every second walk takes the latest period. */
-    void passedOver() {
-        recentIsNext = !walksRecent;
+    void passedOver(WalkScope scope) {
+        recentIsNext = walksRecent ? null : scope;
+    }
+
+    /** The latest run has collected most of its keys, so the next walk loses little by beginning at the oldest reminder. */
+    void collected(WalkScope scope) {
+        if (scope == WalkScope.ALL) {
+            allFromSeconds = 0;
+            passEnded = true;
+        }
     }
 
     /** The run of the latest walk has left keys, of which the oldest ended then. */

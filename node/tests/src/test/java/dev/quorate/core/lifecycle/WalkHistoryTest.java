@@ -79,16 +79,33 @@ class WalkHistoryTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"HOME", "NONE"})
     void walksThatPassOverOldKeysTakeTurnsWithWalksForRecentOnes(WalkScope scope) {
         walkUpTo(scope, 1000, 300);
-        history.passedOver();
+        history.passedOver(scope);
         assertThat(walkUpTo(scope, 1010, 990)).isEqualTo(910);
-        history.passedOver();
+        history.passedOver(scope);
         assertThat(walkUpTo(scope, 1020, 600)).isEqualTo(300);
-        history.passedOver();
+        history.passedOver(scope);
         assertThat(walkUpTo(scope, 1030, 1030)).isEqualTo(990);
         assertThat(walkUpTo(scope, 1040, 1040)).isEqualTo(600);
+    }
+
+    @Test
+    void aWalkForRecentKeysDoesNotTryTheLinks() {
+        walkUpTo(WalkScope.HOME, 1000, 300);
+        history.passedOver(WalkScope.HOME);
+
+        assertThat(history.next(WalkScope.ALL, 1010)).isEqualTo(new WalkPlan(WalkScope.HOME, 910, 910, 1010));
+    }
+
+    @Test
+    void theOldestWaitingKeyGetsYoungerWhileRunsCatchUp() {
+        history.walked(history.next(WalkScope.ALL, 1000), new WalkResult(300, true, 10, 10, 0));
+        history.collected(WalkScope.ALL);
+        history.walked(history.next(WalkScope.ALL, 1010), new WalkResult(600, true, 310, 310, 0));
+
+        assertThat(history.oldestLeftSeconds()).isEqualTo(310);
     }
 
     private int walkUpTo(WalkScope scope, int ripeSeconds, int reachedSeconds) {
