@@ -58,7 +58,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  kvctl bench load --keys 100000000",
             "  kvctl bench load --keys 500000 --value-size 4000 --versus ../quorate-before",
-            "  kvctl bench load --sessions 40m",
+            "  kvctl bench load --sessions 60m",
             "  kvctl bench load --keys 2000000 --partitions 10000"
         })
 public final class BenchLoadCommand extends OwnNodesCommand {
