@@ -12,7 +12,6 @@ import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.integration.Quick;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -54,7 +53,6 @@ final class FolderSnapshotIT {
     }
 
     @Test
-    @Quick
     void twoJobsTakeTurnsAndOnlyAnAdminListsRemovesOrRestores() throws Exception {
         try (Cluster lost = Cluster.start(folder.resolve("lost"), plan(1, "store"));
                 Cluster fresh = Cluster.prepare(folder.resolve("fresh"), plan(1, "store"))) {

@@ -10,6 +10,7 @@ import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.Subject;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +44,7 @@ class FeedSimulationTest {
     /** A restart puts the hybrid clocks ahead. The last two seeds have a bucket with a longest life. */
     @ParameterizedTest
     @ValueSource(longs = {7000561, 7002541, 7002046, 7002901})
+    @Tag("full")
     void recordsThatWereWrittenAfterARestartAreCollected(long seed) {
         assertThat(Simulation.run(FeedPlans.plan(seed).withGrouping(Grouping.NONE), new Subject())
                         .violations())

@@ -7,6 +7,7 @@ import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.plan.GivingUpPlans;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,12 +21,14 @@ class GivingUpSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aSumFromALinkedClusterSwallowsNoLoneIncrement() {
         assertThat(Simulation.run(GivingUpPlans.plan(1404), new Subject()).violations())
                 .isEmpty();
     }
 
     @Test
+    @Tag("full")
     void aSetThatTheRescueEmptiesIsCollectedBeforeTheRepetition() {
         RunReport report = Simulation.run(GivingUpPlans.plan(9_001_398), new Subject());
         Sweep sweep = new Sweep();

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -212,6 +213,7 @@ class GivingUpTest extends UnattendedCluster {
     }
 
     @Test
+    @Tag("full")
     void theLeadingVoterIsReplacedWhenItsDiskHangs() {
         found(4);
         inflict(Fault.Kind.STALLED_DISK, 1, 1000);
@@ -227,6 +229,7 @@ class GivingUpTest extends UnattendedCluster {
 
     /** Gossip says for some more seconds that the disk hangs. */
     @Test
+    @Tag("full")
     void aDiskThatWorksAgainInTheLastMomentStays() {
         found(4);
         inflict(Fault.Kind.STALLED_DISK, 4, 1000);
@@ -243,6 +246,7 @@ class GivingUpTest extends UnattendedCluster {
 
     @ParameterizedTest
     @EnumSource(names = {"SLOW_SYNCS", "FULL_DISK"})
+    @Tag("full")
     void aSlowOrFullNodeStays(Fault.Kind kind) {
         found(4);
         inflict(kind, 4, 1000);
@@ -251,6 +255,7 @@ class GivingUpTest extends UnattendedCluster {
     }
 
     @Test
+    @Tag("full")
     void twoHangingDisksBothStay() {
         found(6);
         inflict(Fault.Kind.STALLED_DISK, 5, 1000);

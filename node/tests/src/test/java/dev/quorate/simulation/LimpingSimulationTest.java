@@ -60,6 +60,7 @@ class LimpingSimulationTest {
             7801351, a pong must not invite a write that its node refuses while the budget is empty
             7821356, a node with slow links passes no write on to an owner that has frozen meanwhile
             """)
+    @Tag("full")
     void aSeedWithARareSituationPasses(long seed, String situation) {
         assertThat(Simulation.run(LimpingPlans.plan(seed).withGrouping(Grouping.NONE), new Subject())
                         .violations())

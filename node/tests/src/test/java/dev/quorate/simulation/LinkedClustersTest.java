@@ -204,6 +204,7 @@ class LinkedClustersTest {
     }
 
     @Test
+    @Tag("full")
     void aRefusedKeyHoldsUpNoComparison() {
         linked(LinkConfig.DEFAULTS);
         west.serving().forEach(process -> process.storage().pressure(Storage.Pressure.STORAGE_FULL));
@@ -233,6 +234,7 @@ class LinkedClustersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("full")
     void aNodeThatMissedTheLinkIsAvoided(int machine) {
         found(LinkConfig.DEFAULTS);
         Stream.of(east, east, west).forEach(this::stepTowardsLink);
@@ -355,6 +357,7 @@ class LinkedClustersTest {
     }
 
     @Test
+    @Tag("full")
     void linearizableKeysAreCollectedWithoutTheOtherClustersFloor() {
         linked(LinkConfig.DEFAULTS);
         create(east, bucket("names").withType(BucketType.LINEARIZABLE, 0));
@@ -386,6 +389,7 @@ class LinkedClustersTest {
     /** Each change in east gives the user a right with a higher number. Nodes that are cut off there go on reporting an earlier one. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("full")
     void followedUsersNeverGoBackAndBecomeEqualAfterFaults(int seed) {
         linked(LinkConfig.DEFAULTS);
         change(east, core -> grant(core, 100));

@@ -24,6 +24,7 @@ import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A share reaches a linked cluster, and its own cluster loses it with a disk. A fold without that cluster would drop it there too (rules.md N4). */
@@ -31,6 +32,7 @@ class LinkedCounterTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
+    @Tag("full")
     void aFoldWaitsForTheLinkedCluster() {
         assertThat(valueInTheEnd()).isEqualTo(105);
     }

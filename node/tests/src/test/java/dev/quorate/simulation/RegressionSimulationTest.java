@@ -17,11 +17,13 @@ import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Defects that seeds have found, each with the smallest plan that showed it. */
+@Tag("full")
 class RegressionSimulationTest {
     private static final long MILLI = 1_000_000;
 

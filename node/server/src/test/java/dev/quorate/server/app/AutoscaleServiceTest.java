@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ final class AutoscaleServiceTest {
     }
 
     @Test
+    @Tag("full")
     void aPlanLeavesOutAJoiningNodeThatIsDownAndAChangeOfTheRequestGivesItUp() throws Exception {
         start(1);
         nodes.startJoining(2, "a-token-of-this-test");

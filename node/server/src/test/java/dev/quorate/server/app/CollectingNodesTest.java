@@ -39,6 +39,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ class CollectingNodesTest {
     }
 
     @Test
+    @Tag("full")
     void tombstonesOfLevel1GoAfterTheUpgradeAndACopyFromBeforeIsRefused() throws Exception {
         nodes = LocalNodes.start(folder, 3, "", LocalNodes.AWAITING_PEERS.with(QUICK));
         for (int key = 0; key < KEYS; key++) {

@@ -6,6 +6,7 @@ import dev.quorate.server.FileDamage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class DamagedDirectoryLawTest {
 
     /** A recovery takes longer than a start, so this has fewer seeds. */
     @Test
+    @Tag("full")
     void oneOfThreeNodesLosesNothingLaw() {
         forEachSeed(SEEDS, seed -> run(3, seed));
     }

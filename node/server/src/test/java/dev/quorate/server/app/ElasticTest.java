@@ -49,6 +49,7 @@ import java.util.Random;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class ElasticTest {
     }
 
     @Test
+    @Tag("full")
     void aPlanThatWouldFillADiskIsCommittedOnlyWithAnOverride() throws Exception {
         try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 4, "replication: {maxRecord: 40KiB}\n")) {
             String small = "map: 8MiB, flushAfter: 1s";

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @CsvSource({"1, true", "1, false", "4, true"})
+    @Tag("full")
     void eachWriteIsStoredOrRefusedAndAfterwardsNoneIsRefused(int loops, boolean shortcut, @TempDir Path folder)
             throws Exception {
         String limits = "loops: " + loops + "\nlimits: {operations: " + TAKEN_AT_ONCE * loops + ", unaryShortcut: "
