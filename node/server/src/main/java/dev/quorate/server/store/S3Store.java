@@ -260,16 +260,24 @@ final class S3Store implements ObjectStore {
     @Override
     public void removePieces(String folder) throws StoreException {
         String start = prefix + folder + "/";
-        // One page has a thousand, and the next upload removes any others.
-        for (MultipartUpload upload : call(
-                        "list the unfinished uploads in",
-                        folder,
-                        () -> client.listMultipartUploads(
-                                list -> list.bucket(bucket).prefix(start)))
-                .uploads()) {
+        for (MultipartUpload upload : call("list the unfinished uploads in", folder, () -> unfinishedUploads(start))) {
             if (upload.key().startsWith(start)) {
                 call("remove an unfinished upload in", folder, () -> abort(upload.key(), upload.uploadId()));
             }
+        }
+    }
+
+    /** One page has a thousand, and the next upload removes any others. */
+    private List<MultipartUpload> unfinishedUploads(String start) {
+        try {
+            return client.listMultipartUploads(list -> list.bucket(bucket).prefix(start))
+                    .uploads();
+        } catch (AwsServiceException refused) {
+            // The server of rclone answers so for a bucket that has had none.
+            if (codeOf(refused).equals("NoSuchUpload")) {
+                return List.of();
+            }
+            throw refused;
         }
     }
 

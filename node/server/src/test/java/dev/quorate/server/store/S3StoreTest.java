@@ -1,6 +1,7 @@
 package dev.quorate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +109,21 @@ class S3StoreTest {
                 code,
                 advice);
         assertThat(repeated).hasValue(repetitions);
+    }
+
+    @Test
+    void aStoreMayListNoUnfinishedUploadsAsAnError() throws IOException {
+        AtomicReference<String> code = new AtomicReference<>("NoSuchUpload");
+        StoreSettings settings = served(exchange -> {
+            byte[] error = ("<Error><Code>" + code + "</Code></Error>").getBytes(StandardCharsets.UTF_8);
+            answer(exchange, 404, error, error.length);
+        });
+
+        try (ObjectStore store = S3Store.connect(settings, new StoreRetries(Duration.ZERO, () -> {}))) {
+            assertThatCode(() -> store.removePieces("cluster")).doesNotThrowAnyException();
+            code.set("NoSuchBucket");
+            assertThatThrownBy(() -> store.removePieces("cluster")).hasMessageContaining("create the bucket");
+        }
     }
 
     @Test
