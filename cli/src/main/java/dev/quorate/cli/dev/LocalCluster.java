@@ -323,18 +323,22 @@ public final class LocalCluster implements ProxiedNetwork {
         for (ClusterFile.Node node : started) {
             if (!node.alive()
                     && (Relocation.ports(node).stream().anyMatch(port -> !FreePorts.free(port))
-                            || lostPagePort(folder, node))) {
+                            || couldNotListen(folder, node))) {
                 return true;
             }
         }
         return false;
     }
 
-    /** If it was taken before the start, the node got another one, and has ended for another reason. */
-    private static boolean lostPagePort(ClusterFolder folder, ClusterFile.Node node) throws IOException {
-        return !FreePorts.free(pagePort(node))
-                && Files.exists(folder.log(node))
-                && NodeLogs.tail(folder.log(node), 0).contains(":" + pagePort(node) + " (metrics.listen)");
+    /** The port may be free again: two nodes that start together can each take one port from the other, and both end. */
+    private static boolean couldNotListen(ClusterFolder folder, ClusterFile.Node node) throws IOException {
+        if (!Files.exists(folder.log(node))) {
+            return false;
+        }
+        String tail = NodeLogs.tail(folder.log(node), 0);
+        String lastLine = tail.substring(tail.lastIndexOf('\n') + 1);
+        return IntStream.of(node.clientPort(), node.peerPort(), node.adminPort(), pagePort(node))
+                .anyMatch(port -> lastLine.contains("cannot listen on 127.0.0.1:" + port + " "));
     }
 
     private static int pagePort(ClusterFile.Node node) {

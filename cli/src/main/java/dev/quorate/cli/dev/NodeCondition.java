@@ -38,7 +38,8 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Opt
             return new NodeCondition(node, State.HANGING, List.of(elsewhere(node)), Optional.empty());
         }
         if (!probe.serving(node)) {
-            return new NodeCondition(node, node.alive() ? State.HANGING : State.DOWN, List.of(), Optional.empty());
+            List<String> notes = node.alive() && probe.hasLeft(node) ? List.of(left(node)) : List.of();
+            return new NodeCondition(node, node.alive() ? State.HANGING : State.DOWN, notes, Optional.empty());
         }
         return serving(node, probe.status(node));
     }
@@ -72,6 +73,11 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Opt
     static String silent(ClusterFile.Node node) {
         return node.id() + " serves clients, but does not answer at its administration port " + node.adminAddress()
                 + ". It may be recovering, or its disk may be full";
+    }
+
+    static String left(ClusterFile.Node node) {
+        return node.id() + " has left the cluster, but still runs. 'kvctl dev remove " + node.number()
+                + "' stops it and deletes its folder";
     }
 
     static String elsewhere(ClusterFile.Node node) {

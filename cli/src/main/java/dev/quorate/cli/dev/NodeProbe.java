@@ -14,6 +14,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
@@ -110,6 +111,30 @@ final class NodeProbe {
     /** The id that the cluster has given to the node. */
     String name(ClusterFile.Node node) {
         return admin(node, Stubs::getCluster).getNode();
+    }
+
+    /** Whether another node knows that it is no member any more. After {@code kvctl cluster leave}, its process runs on. */
+    boolean hasLeft(ClusterFile.Node node) {
+        return cluster.nodes().stream()
+                .filter(other -> other.number() != node.number() && other.alive() && !LocalCluster.paused(other))
+                .anyMatch(other -> knowsAsLeft(other, node));
+    }
+
+    private boolean knowsAsLeft(ClusterFile.Node asked, ClusterFile.Node node) {
+        if (!listens(asked.adminPort())) {
+            return false;
+        }
+        try {
+            GetClusterResponse seen = admin(asked, Stubs::getCluster);
+            // A node that was replaced has not left: it returns under a new id, at its old address.
+            return node.number() < LocalCluster.nextNumber(seen)
+                    && seen.getMembersList().stream()
+                            .filter(member -> member.getStatus() != MemberStatus.MEMBER_STATUS_LEFT)
+                            .noneMatch(member -> member.getId().equals(node.id())
+                                    || member.getAdminAddress().equals(node.adminAddress()));
+        } catch (CommandFailure silent) {
+            return false;
+        }
     }
 
     /** Whether the node is connected to each of these. */

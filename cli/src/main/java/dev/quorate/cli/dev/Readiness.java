@@ -41,6 +41,9 @@ final class Readiness {
     private final long giveUpAtNanos;
     private final NodeProbe probe;
 
+    /** Nodes that run, but are no members any more. */
+    private final List<ClusterFile.Node> left = new ArrayList<>();
+
     /** @param beganNanos when the nodes were started, by {@link System#nanoTime} */
     Readiness(
             ClusterFolder folder,
@@ -140,7 +143,7 @@ final class Readiness {
 
     /**
      * Until the nodes are connected and a quorum answers reads through each of them. A node that serves clients may still lack the links that a write needs.
-     * Does not wait for links that the user has cut, or for nodes that are down or paused.
+     * Does not wait for links that the user has cut, or for nodes that are down, are paused or have left.
      */
     void awaitMesh(List<ClusterFile.Node> started) throws IOException, InterruptedException {
         for (ClusterFile.Node node : cluster.nodes()) {
@@ -167,9 +170,13 @@ final class Readiness {
                         .toList();
                 if (probe.reaches(node, peers) && (!whole || probe.readsFrom(node, quorum))) {
                     connected.add(node);
+                } else if (!started.contains(node) && probe.hasLeft(node)) {
+                    progress.accept(NodeCondition.left(node));
+                    left.add(node);
                 }
             }
             waiting.removeAll(connected);
+            waiting.removeAll(left);
             pause(waiting, "does not reach its peers, or cannot read every key,");
         }
     }
@@ -219,7 +226,7 @@ final class Readiness {
 
     private List<ClusterFile.Node> running() {
         return cluster.nodes().stream()
-                .filter(node -> node.alive() && !LocalCluster.paused(node))
+                .filter(node -> node.alive() && !LocalCluster.paused(node) && !left.contains(node))
                 .toList();
     }
 

@@ -6,14 +6,19 @@ import dev.quorate.cli.FakeServers;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.GetClusterRequest;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.NodeClock;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.testing.FreePorts;
 import dev.quorate.testing.Patience;
 import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +73,56 @@ class ReadinessTest {
 
         assertThat(questions).hasValue(1);
         assertThat(progress).containsExactly("warning: n1: it refuses\nnext: start the others");
+    }
+
+    @Test
+    void nodeThatHasLeftAndStillRunsIsNotAwaitedButNamed() throws Exception {
+        Server admin = FakeServers.onAnyPort()
+                .addService(new ClusterServiceGrpc.ClusterServiceImplBase() {
+                    @Override
+                    public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> answer) {
+                        answer.onNext(GetClusterResponse.newBuilder()
+                                .setNextNodeNumber(4)
+                                .addMembers(Member.newBuilder().setId("n1"))
+                                .build());
+                        answer.onCompleted();
+                    }
+                })
+                .build()
+                .start();
+        try {
+            ProcessIdentity process =
+                    ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+            ClusterFile.Node member = node(1, admin.getPort(), process);
+            ClusterFile.Node left = node(2, FreePorts.next(), process);
+            ClusterFile.Node joining = node(4, FreePorts.next(), null);
+            ClusterFile cluster = new ClusterFile("id", 1, List.of(member, left, joining), Optional.empty());
+            ClusterFolder folder = new ClusterFolder(temporary);
+            NodeProbe probe = new NodeProbe(folder, cluster, Patience.LIMIT);
+
+            new Readiness(folder, cluster, new NodeLogs(folder), progress::add, System.nanoTime(), Duration.ZERO, probe)
+                    .awaitMesh(List.of());
+
+            assertThat(progress).singleElement().asString().contains("n2 has left", "kvctl dev remove 2");
+            assertThat(NodeCondition.of(left, probe, false).notes()).isEqualTo(progress);
+            assertThat(probe.hasLeft(joining)).isFalse();
+        } finally {
+            admin.shutdownNow();
+        }
+    }
+
+    @Test
+    void nodeHasLostAPortThatIsFreeAgainOnlyIfItsLogEndsWithThat() throws Exception {
+        ClusterFolder folder = new ClusterFolder(temporary);
+        ClusterFile.Node node = node(1, FreePorts.next(), null);
+        String refusal = "kvnode: cannot listen on " + node.peerAddress() + " (listen.peer): Address already in use\n";
+        folder.createNodeFolder(node);
+
+        Files.writeString(folder.log(node), refusal);
+        assertThat(LocalCluster.lostPorts(folder, List.of(node))).isTrue();
+
+        Files.writeString(folder.log(node), refusal + "kvnode: the end of the commit log is damaged\n");
+        assertThat(LocalCluster.lostPorts(folder, List.of(node))).isFalse();
     }
 
     private static ClusterFile.Node node(int number, int adminPort, ProcessIdentity process) {
