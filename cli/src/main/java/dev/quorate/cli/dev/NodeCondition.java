@@ -76,8 +76,8 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Opt
     }
 
     static String left(ClusterFile.Node node) {
-        return node.id() + " has left the cluster, but still runs. 'kvctl dev remove " + node.number()
-                + "' stops it and deletes its folder";
+        return node.id() + " has left the cluster. Delete it with 'kvctl dev remove " + node.number()
+                + "' (--cluster NAME for one of several)";
     }
 
     static String elsewhere(ClusterFile.Node node) {

@@ -36,11 +36,13 @@ final class NodeLogs {
     }
 
     CommandFailure ended(ClusterFile.Node node) throws IOException {
+        String tail = tail(folder.log(node), begins.getOrDefault(node.number(), 0L));
         return new CommandFailure(
                 ExitCode.FAILURE,
-                node.id() + " ended before it was ready. The end of its log " + folder.log(node) + ":\n"
-                        + tail(folder.log(node), begins.getOrDefault(node.number(), 0L)),
-                "fix what the log names, then run 'kvctl dev up' again; 'kvctl dev down' stops the other nodes");
+                node.id() + " ended before it was ready. The end of its log " + folder.log(node) + ":\n" + tail,
+                tail.contains("NODE_REMOVED: " + node.id() + " has left ")
+                        ? NodeCondition.left(node)
+                        : "fix what the log names, then run 'kvctl dev up' again; 'kvctl dev down' stops the other nodes");
     }
 
     static String tail(Path log, long begin) throws IOException {

@@ -126,7 +126,7 @@ final class NodeProbe {
         }
         try {
             GetClusterResponse seen = admin(asked, Stubs::getCluster);
-            // A node that was replaced has not left: it returns under a new id, at its old address.
+            // A node that was replaced has not left: it may return under a new id, at its old address.
             return node.number() < LocalCluster.nextNumber(seen)
                     && seen.getMembersList().stream()
                             .filter(member -> member.getStatus() != MemberStatus.MEMBER_STATUS_LEFT)

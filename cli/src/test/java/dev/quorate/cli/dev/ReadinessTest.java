@@ -112,6 +112,16 @@ class ReadinessTest {
     }
 
     @Test
+    void nodeThatEndsBecauseItHasLeftIsToBeRemoved() throws Exception {
+        ClusterFolder folder = new ClusterFolder(temporary);
+        ClusterFile.Node node = node(2, FreePorts.next(), null);
+        folder.createNodeFolder(node);
+        Files.writeString(folder.log(node), "kvnode: NODE_REMOVED: n2 has left cluster id (ring 63)\n");
+
+        assertThat(new NodeLogs(folder).ended(node).nextStep()).contains("kvctl dev remove 2");
+    }
+
+    @Test
     void nodeHasLostAPortThatIsFreeAgainOnlyIfItsLogEndsWithThat() throws Exception {
         ClusterFolder folder = new ClusterFolder(temporary);
         ClusterFile.Node node = node(1, FreePorts.next(), null);
