@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Starts and stops the processes of a local cluster. They outlive the command that started them, and later commands find them by the folder.
@@ -337,7 +338,7 @@ public final class LocalCluster implements ProxiedNetwork {
         }
         String tail = NodeLogs.tail(folder.log(node), 0);
         String lastLine = tail.substring(tail.lastIndexOf('\n') + 1);
-        return IntStream.of(node.clientPort(), node.peerPort(), node.adminPort(), pagePort(node))
+        return Stream.concat(Relocation.ports(node).stream(), Stream.of(pagePort(node)))
                 .anyMatch(port -> lastLine.contains("cannot listen on 127.0.0.1:" + port + " "));
     }
 

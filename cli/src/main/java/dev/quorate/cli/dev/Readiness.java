@@ -170,7 +170,7 @@ final class Readiness {
                         .toList();
                 if (probe.reaches(node, peers) && (!whole || probe.readsFrom(node, quorum))) {
                     connected.add(node);
-                } else if (!started.contains(node) && probe.hasLeft(node)) {
+                } else if (!started.contains(node) && !probe.serving(node) && probe.hasLeft(node)) {
                     progress.accept(NodeCondition.left(node));
                     left.add(node);
                 }

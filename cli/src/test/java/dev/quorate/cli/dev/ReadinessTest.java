@@ -16,8 +16,10 @@ import dev.quorate.proto.admin.v1.NodeClock;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.testing.FreePorts;
 import dev.quorate.testing.Patience;
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +40,7 @@ class ReadinessTest {
 
     @Test
     void nodeWhoseAdministrationDoesNotAnswerIsNotCalledReady() throws Exception {
-        ProcessIdentity process =
-                ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+        ProcessIdentity process = ownProcess();
         ClusterFile.Node node = node(1, FreePorts.next(), process);
         ClusterFile cluster = new ClusterFile("id", 1, List.of(node), Optional.empty());
         ClusterFolder folder = new ClusterFolder(temporary);
@@ -77,22 +78,18 @@ class ReadinessTest {
 
     @Test
     void nodeThatHasLeftAndStillRunsIsNotAwaitedButNamed() throws Exception {
-        Server admin = FakeServers.onAnyPort()
-                .addService(new ClusterServiceGrpc.ClusterServiceImplBase() {
-                    @Override
-                    public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> answer) {
-                        answer.onNext(GetClusterResponse.newBuilder()
-                                .setNextNodeNumber(4)
-                                .addMembers(Member.newBuilder().setId("n1"))
-                                .build());
-                        answer.onCompleted();
-                    }
-                })
-                .build()
-                .start();
+        Server admin = serve(new ClusterServiceGrpc.ClusterServiceImplBase() {
+            @Override
+            public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> answer) {
+                answer.onNext(GetClusterResponse.newBuilder()
+                        .setNextNodeNumber(4)
+                        .addMembers(Member.newBuilder().setId("n1"))
+                        .build());
+                answer.onCompleted();
+            }
+        });
         try {
-            ProcessIdentity process =
-                    ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+            ProcessIdentity process = ownProcess();
             ClusterFile.Node member = node(1, admin.getPort(), process);
             ClusterFile.Node left = node(2, FreePorts.next(), process);
             ClusterFile.Node joining = node(4, FreePorts.next(), null);
@@ -135,32 +132,33 @@ class ReadinessTest {
         assertThat(LocalCluster.lostPorts(folder, List.of(node))).isFalse();
     }
 
+    private static Server serve(BindableService service) throws IOException {
+        return FakeServers.onAnyPort().addService(service).build().start();
+    }
+
+    private static ProcessIdentity ownProcess() {
+        return ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+    }
+
     private static ClusterFile.Node node(int number, int adminPort, ProcessIdentity process) {
         return new ClusterFile.Node(number, FreePorts.next(), FreePorts.next(), adminPort, "256m", process);
     }
 
     /** Only the first node runs. It knows the time from that answer on. */
     private void awaitTime(int members, int confirmedAnswer) throws Exception {
-        Server admin = FakeServers.onAnyPort()
-                .addService(new NodeServiceGrpc.NodeServiceImplBase() {
-                    @Override
-                    public void getNodeStatus(
-                            GetNodeStatusRequest request, StreamObserver<GetNodeStatusResponse> answer) {
-                        NodeClock.Builder clock = NodeClock.newBuilder()
-                                .setConfirmed(questions.incrementAndGet() >= confirmedAnswer)
-                                .setProblem("it refuses")
-                                .setNext("start the others");
-                        answer.onNext(GetNodeStatusResponse.newBuilder()
-                                .setClock(clock)
-                                .build());
-                        answer.onCompleted();
-                    }
-                })
-                .build()
-                .start();
+        Server admin = serve(new NodeServiceGrpc.NodeServiceImplBase() {
+            @Override
+            public void getNodeStatus(GetNodeStatusRequest request, StreamObserver<GetNodeStatusResponse> answer) {
+                NodeClock.Builder clock = NodeClock.newBuilder()
+                        .setConfirmed(questions.incrementAndGet() >= confirmedAnswer)
+                        .setProblem("it refuses")
+                        .setNext("start the others");
+                answer.onNext(GetNodeStatusResponse.newBuilder().setClock(clock).build());
+                answer.onCompleted();
+            }
+        });
         try {
-            ProcessIdentity process =
-                    ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+            ProcessIdentity process = ownProcess();
             List<ClusterFile.Node> nodes = IntStream.rangeClosed(1, members)
                     .mapToObj(number -> node(number, admin.getPort(), number == 1 ? process : null))
                     .toList();
