@@ -1,5 +1,15 @@
 package dev.quorate.server.storage;
 
+import static dev.quorate.server.storage.LmdbLayout.MAGIC;
+import static dev.quorate.server.storage.LmdbLayout.MAX_PAGE_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.META_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.META_LAST_PAGE_AT;
+import static dev.quorate.server.storage.LmdbLayout.META_MAGIC_AT;
+import static dev.quorate.server.storage.LmdbLayout.META_PAGE_BYTES_AT;
+import static dev.quorate.server.storage.LmdbLayout.META_TRANSACTION_AT;
+import static dev.quorate.server.storage.LmdbLayout.META_VERSION_AT;
+import static dev.quorate.server.storage.LmdbLayout.VERSION;
+
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
@@ -13,21 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks LMDB's data file before it is mapped. LMDB does not check it, and access to a page beyond the end of a truncated file is a SIGBUS, which ends
- * the JVM without an error message.
- *
- * <p>A page starts with a header of 16 bytes. Pages 0 and 1 are meta pages, of which the one with the higher transaction number counts:
- *
- * <pre>
- *  16 u32 magic 0xBEEFC0DE    20 u32 version 1     24 u64 address    32 u64 map size
- *  40 the free list's and the main tree's root, 48 bytes each; the very first u32 is the page size
- * 136 u64 last page in use   144 u64 transaction number
- * </pre>
+ * the JVM without an error message. {@link LmdbLayout} describes the meta pages.
  */
 public final class LmdbFile {
-    private static final int META_BYTES = 152;
-    private static final int MAGIC = 0xBEEFC0DE;
-    private static final int VERSION = 1;
-
     private LmdbFile() {}
 
     public static Path in(Path dataDirectory) {
@@ -88,16 +86,16 @@ public final class LmdbFile {
                         + " bytes, too few for its meta page at offset " + position + advice());
             }
         }
-        int pageBytes = page.getInt(40);
-        if (page.getInt(16) != MAGIC || page.getInt(20) != VERSION) {
+        int pageBytes = page.getInt(META_PAGE_BYTES_AT);
+        if (page.getInt(META_MAGIC_AT) != MAGIC || page.getInt(META_VERSION_AT) != VERSION) {
             throw new CorruptStorageException(
                     "the meta page at offset " + position + " of " + file + " is damaged" + advice());
         }
-        if (position == 0 && (pageBytes < 512 || pageBytes > 65536 || Integer.bitCount(pageBytes) != 1)) {
+        if (position == 0 && (pageBytes < 512 || pageBytes > MAX_PAGE_BYTES || Integer.bitCount(pageBytes) != 1)) {
             throw new CorruptStorageException(
                     "the meta page at offset 0 of " + file + " has a page size of " + pageBytes + " bytes" + advice());
         }
-        return new Meta(page.getLong(136), page.getLong(144), pageBytes);
+        return new Meta(page.getLong(META_LAST_PAGE_AT), page.getLong(META_TRANSACTION_AT), pageBytes);
     }
 
     private static String advice() {

@@ -1,5 +1,7 @@
 package dev.quorate.server.storage.lmdb;
 
+import static dev.quorate.server.storage.LmdbLayout.PAGE_HEADER_BYTES;
+
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.WriteBatch;
 import java.io.IOException;
@@ -17,8 +19,6 @@ public final class SetAsidePages {
 
     /** Left free whenever space is set aside: to use it takes a transaction, which copies a few pages itself. */
     private static final int LOOSE_PAGES = 32;
-
-    private static final int PAGE_HEADER_BYTES = 16;
 
     private final TableSizes sizes;
     private final FileGrowth growth;

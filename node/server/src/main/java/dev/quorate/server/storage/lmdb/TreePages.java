@@ -1,5 +1,29 @@
 package dev.quorate.server.storage.lmdb;
 
+import static dev.quorate.server.storage.LmdbLayout.BRANCH;
+import static dev.quorate.server.storage.LmdbLayout.LEAF;
+import static dev.quorate.server.storage.LmdbLayout.META_CATALOG_AT;
+import static dev.quorate.server.storage.LmdbLayout.META_FREE_LIST_AT;
+import static dev.quorate.server.storage.LmdbLayout.META_TRANSACTION_AT;
+import static dev.quorate.server.storage.LmdbLayout.NODE_FLAGS_AT;
+import static dev.quorate.server.storage.LmdbLayout.NODE_HEADER_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.NODE_KEY_LENGTH_AT;
+import static dev.quorate.server.storage.LmdbLayout.NODE_OVERFLOWS;
+import static dev.quorate.server.storage.LmdbLayout.OVERFLOW;
+import static dev.quorate.server.storage.LmdbLayout.PAGE_HEADER_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.PAGE_KIND_AT;
+import static dev.quorate.server.storage.LmdbLayout.PAGE_NODES_START_AT;
+import static dev.quorate.server.storage.LmdbLayout.PAGE_OFFSETS_END_AT;
+import static dev.quorate.server.storage.LmdbLayout.PAGE_OVERFLOW_COUNT_AT;
+import static dev.quorate.server.storage.LmdbLayout.TREE_BRANCHES_AT;
+import static dev.quorate.server.storage.LmdbLayout.TREE_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.TREE_DEPTH_AT;
+import static dev.quorate.server.storage.LmdbLayout.TREE_ENTRIES_AT;
+import static dev.quorate.server.storage.LmdbLayout.TREE_FLAGS_AT;
+import static dev.quorate.server.storage.LmdbLayout.TREE_LEAVES_AT;
+import static dev.quorate.server.storage.LmdbLayout.TREE_OVERFLOWS_AT;
+import static dev.quorate.server.storage.LmdbLayout.TREE_ROOT_AT;
+
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
 import java.io.IOException;
@@ -17,55 +41,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells on which pages of {@code data.mdb} a tree lies, which LMDB does not. It reads the file and not the map, so a punched page is only zeros. One thread
- * may use it, on trees that nothing writes meanwhile. {@code LmdbFile} describes the meta pages.
- *
- * <pre>
- * tree   4 u16 flags | 6 u16 depth | 8 u64 branch, leaf and overflow pages | 32 u64 entries | 40 u64 root
- * page   0 u64 own number | 10 u16 kind | 12 u16 end of the offsets, or u32 overflow pages | 14 u16 start of the nodes | 16 u16 offset of each node
- * node   0 u32 value length | 4 u16 flags | 6 u16 key length | key | value, or u64 first overflow page
- * </pre>
- *
- * <p>In a branch, the first six bytes of a node are the number of a child, and the first node has no key.
+ * may use it, on trees that nothing writes meanwhile. {@code LmdbLayout} describes the pages.
  */
 public final class TreePages implements AutoCloseable {
-    private static final int BRANCH = 1;
-    private static final int LEAF = 2;
-    private static final int OVERFLOW = 4;
-    private static final int PAGE_HEADER_BYTES = 16;
-    private static final int NODE_HEADER_BYTES = 8;
-    private static final int HAS_OVERFLOW = 1;
-    private static final int FREE_LIST_AT = 40;
-    private static final int CATALOG_AT = 88;
-    private static final int TRANSACTION_AT = 144;
-
     /** An empty tree has depth 0. */
     public record TreeRoot(long page, int depth) {
         static TreeRoot at(ByteBuffer bytes, int offset) {
-            return new TreeRoot(bytes.getLong(offset + 40), bytes.getChar(offset + 6));
+            return new TreeRoot(bytes.getLong(offset + TREE_ROOT_AT), bytes.getChar(offset + TREE_DEPTH_AT));
         }
     }
 
     /** All that LMDB stores about a tree. */
     public record TreeRecord(int flags, TreeRoot root, long branches, long leaves, long overflows, long entries) {
-        private static final int BYTES = 48;
-
         public static TreeRecord empty() {
             return new TreeRecord(0, new TreeRoot(-1, 0), 0, 0, 0, 0);
         }
 
         /** The value of an entry of the catalog; null if the entry cannot hold one. */
         public static @Nullable TreeRecord in(PageNode entry) {
-            return entry.overflows() || entry.valueBytes() != BYTES ? null : at(entry.page(), entry.valueAt());
+            return entry.overflows() || entry.valueBytes() != TREE_BYTES ? null : at(entry.page(), entry.valueAt());
         }
 
         static TreeRecord at(ByteBuffer bytes, int offset) {
             return new TreeRecord(
-                    bytes.getChar(offset + 4),
+                    bytes.getChar(offset + TREE_FLAGS_AT),
                     TreeRoot.at(bytes, offset),
-                    bytes.getLong(offset + 8),
-                    bytes.getLong(offset + 16),
-                    bytes.getLong(offset + 24),
-                    bytes.getLong(offset + 32));
+                    bytes.getLong(offset + TREE_BRANCHES_AT),
+                    bytes.getLong(offset + TREE_LEAVES_AT),
+                    bytes.getLong(offset + TREE_OVERFLOWS_AT),
+                    bytes.getLong(offset + TREE_ENTRIES_AT));
         }
     }
 
@@ -75,11 +79,11 @@ public final class TreePages implements AutoCloseable {
     /** An entry of a leaf, or a child of a branch. */
     public record PageNode(ByteBuffer page, int offset) {
         public Bytes key() {
-            return Bytes.copyOf(page.slice(offset + NODE_HEADER_BYTES, page.getChar(offset + 6)));
+            return Bytes.copyOf(page.slice(offset + NODE_HEADER_BYTES, page.getChar(offset + NODE_KEY_LENGTH_AT)));
         }
 
         public long child() {
-            return valueBytes() | ((long) page.getChar(offset + 4) << Integer.SIZE);
+            return valueBytes() | ((long) page.getChar(offset + NODE_FLAGS_AT) << Integer.SIZE);
         }
 
         public long valueBytes() {
@@ -88,11 +92,11 @@ public final class TreePages implements AutoCloseable {
 
         /** Of an entry. */
         public int flags() {
-            return page.getChar(offset + 4);
+            return page.getChar(offset + NODE_FLAGS_AT);
         }
 
         public boolean overflows() {
-            return (flags() & HAS_OVERFLOW) != 0;
+            return (flags() & NODE_OVERFLOWS) != 0;
         }
 
         public long firstOverflowPage() {
@@ -100,7 +104,7 @@ public final class TreePages implements AutoCloseable {
         }
 
         int valueAt() {
-            return offset + NODE_HEADER_BYTES + page.getChar(offset + 6);
+            return offset + NODE_HEADER_BYTES + page.getChar(offset + NODE_KEY_LENGTH_AT);
         }
     }
 
@@ -129,34 +133,34 @@ public final class TreePages implements AutoCloseable {
     private ByteBuffer meta() throws IOException {
         ByteBuffer first = read(0, pageBytes);
         ByteBuffer second = read(pageBytes, pageBytes);
-        return first.getLong(TRANSACTION_AT) >= second.getLong(TRANSACTION_AT) ? first : second;
+        return first.getLong(META_TRANSACTION_AT) >= second.getLong(META_TRANSACTION_AT) ? first : second;
     }
 
     /** Those of both meta pages, the present one first. Not during a write. */
     public List<Snapshot> snapshots() throws IOException {
         return Stream.of(read(0, pageBytes), read(pageBytes, pageBytes))
                 .map(meta -> new Snapshot(
-                        meta.getLong(TRANSACTION_AT),
-                        TreeRecord.at(meta, FREE_LIST_AT),
-                        TreeRecord.at(meta, CATALOG_AT)))
+                        meta.getLong(META_TRANSACTION_AT),
+                        TreeRecord.at(meta, META_FREE_LIST_AT),
+                        TreeRecord.at(meta, META_CATALOG_AT)))
                 .sorted(Comparator.comparingLong(Snapshot::transaction).reversed())
                 .toList();
     }
 
     /** Not during a write. */
     public long lastTransaction() throws IOException {
-        return meta().getLong(TRANSACTION_AT);
+        return meta().getLong(META_TRANSACTION_AT);
     }
 
     /** Maps the number of a transaction to a count and so many page numbers, all u64. Not during a write. */
     public TreeRoot freeList() throws IOException {
-        return TreeRoot.at(meta(), FREE_LIST_AT);
+        return TreeRoot.at(meta(), META_FREE_LIST_AT);
     }
 
     /** Not during a write. */
     TreeRoot records() throws IOException {
         Bytes name = nameOf(Table.DATA);
-        for (long leaf : leaves(TreeRoot.at(meta(), CATALOG_AT), name, name, Bytes::compareTo)) {
+        for (long leaf : leaves(TreeRoot.at(meta(), META_CATALOG_AT), name, name, Bytes::compareTo)) {
             for (PageNode entry : entries(leaf)) {
                 if (entry.key().equals(name)) {
                     return TreeRoot.at(entry.page(), entry.valueAt());
@@ -199,11 +203,11 @@ public final class TreePages implements AutoCloseable {
 
     private List<PageNode> nodes(long number, int kind) throws IOException {
         ByteBuffer page = page(number, kind, pageBytes);
-        if (page == null || page.getChar(12) > pageBytes) {
+        if (page == null || page.getChar(PAGE_OFFSETS_END_AT) > pageBytes) {
             return List.of();
         }
         List<PageNode> nodes = new ArrayList<>();
-        for (int at = PAGE_HEADER_BYTES; at < page.getChar(12); at += Character.BYTES) {
+        for (int at = PAGE_HEADER_BYTES; at < page.getChar(PAGE_OFFSETS_END_AT); at += Character.BYTES) {
             PageNode node = new PageNode(page, page.getChar(at));
             if (node.offset() + NODE_HEADER_BYTES > pageBytes
                     || node.valueAt() + (kind == LEAF && node.overflows() ? Long.BYTES : 0) > pageBytes) {
@@ -222,7 +226,7 @@ public final class TreePages implements AutoCloseable {
         long first = entry.page().getLong(entry.valueAt());
         long count = (PAGE_HEADER_BYTES + entry.valueBytes() - 1) / pageBytes + 1;
         ByteBuffer header = page(first, OVERFLOW, PAGE_HEADER_BYTES);
-        return header != null && header.getInt(12) >= count
+        return header != null && header.getInt(PAGE_OVERFLOW_COUNT_AT) >= count
                 ? LongStream.range(first, first + count)
                 : LongStream.empty();
     }
@@ -231,7 +235,8 @@ public final class TreePages implements AutoCloseable {
     public long overflowCount(PageNode entry) throws IOException {
         long first = entry.firstOverflowPage();
         ByteBuffer header = page(first, OVERFLOW, PAGE_HEADER_BYTES);
-        long count = header == null || header.getChar(10) != OVERFLOW ? 0 : header.getInt(12);
+        long count =
+                header == null || header.getChar(PAGE_KIND_AT) != OVERFLOW ? 0 : header.getInt(PAGE_OVERFLOW_COUNT_AT);
         return count * pageBytes >= PAGE_HEADER_BYTES + entry.valueBytes() && first + count <= fileBytes / pageBytes
                 ? count
                 : 0;
@@ -242,11 +247,11 @@ public final class TreePages implements AutoCloseable {
         int kind = leaf ? LEAF : BRANCH;
         List<PageNode> nodes = nodes(number, kind);
         for (PageNode node : nodes) {
-            int startOfNodes = node.page().getChar(14);
+            int startOfNodes = node.page().getChar(PAGE_NODES_START_AT);
             long end = node.valueAt() + (leaf && !node.overflows() ? node.valueBytes() : 0);
-            if (node.page().getChar(10) != kind
-                    || node.page().getChar(12) != PAGE_HEADER_BYTES + nodes.size() * Character.BYTES
-                    || node.page().getChar(12) > startOfNodes
+            if (node.page().getChar(PAGE_KIND_AT) != kind
+                    || node.page().getChar(PAGE_OFFSETS_END_AT) != PAGE_HEADER_BYTES + nodes.size() * Character.BYTES
+                    || node.page().getChar(PAGE_OFFSETS_END_AT) > startOfNodes
                     || node.offset() < startOfNodes
                     || end > pageBytes) {
                 return List.of();
@@ -267,7 +272,9 @@ public final class TreePages implements AutoCloseable {
             return null;
         }
         ByteBuffer page = read(number * pageBytes, length);
-        return page.getLong(0) == number && (page.getChar(10) & (BRANCH | LEAF | OVERFLOW)) == kind ? page : null;
+        return page.getLong(0) == number && (page.getChar(PAGE_KIND_AT) & (BRANCH | LEAF | OVERFLOW)) == kind
+                ? page
+                : null;
     }
 
     private ByteBuffer read(long position, int length) throws IOException {

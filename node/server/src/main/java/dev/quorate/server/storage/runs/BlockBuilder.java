@@ -1,6 +1,7 @@
 package dev.quorate.server.storage.runs;
 
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.server.storage.LmdbLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -23,7 +24,7 @@ final class BlockBuilder {
 
     /** A block ends at the first page border at which it wastes at most an eighth of its pages. */
     boolean endsBefore(RunCursor entry) {
-        int used = RunTable.PAGE_HEADER_BYTES + RunTable.TAG_BYTES + length();
+        int used = LmdbLayout.PAGE_HEADER_BYTES + RunTable.TAG_BYTES + length();
         int room = (used + pageBytes - 1) / pageBytes * pageBytes;
         return used + Block.ENTRY_BYTES + Math.max(0, entry.length()) > room && room - used <= room / WASTED_PART;
     }

@@ -5,6 +5,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.HashSpans;
 import dev.quorate.server.log.CorruptStorageException;
+import dev.quorate.server.storage.LmdbLayout;
 import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -83,7 +84,7 @@ public final class RunFile implements Run {
         if (length == RunCursor.MARKER) {
             return DELETED;
         }
-        if (length > RunTable.SMALLEST_PAGE_BYTES && reader.expectsDisk()) {
+        if (length > LmdbLayout.MIN_SYSTEM_PAGE_BYTES && reader.expectsDisk()) {
             Prefetch.from(block.bytes(), block.offset(entry), length);
         }
         byte[] record = new byte[length];

@@ -1,5 +1,22 @@
 package dev.quorate.server.storage.runs;
 
+import static dev.quorate.server.storage.LmdbLayout.BRANCH;
+import static dev.quorate.server.storage.LmdbLayout.LEAF;
+import static dev.quorate.server.storage.LmdbLayout.MAX_PAGE_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.META_CATALOG_AT;
+import static dev.quorate.server.storage.LmdbLayout.META_PAGE_BYTES_AT;
+import static dev.quorate.server.storage.LmdbLayout.META_TRANSACTION_AT;
+import static dev.quorate.server.storage.LmdbLayout.MIN_SYSTEM_PAGE_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.NODE_FLAGS_AT;
+import static dev.quorate.server.storage.LmdbLayout.NODE_HEADER_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.NODE_KEY_LENGTH_AT;
+import static dev.quorate.server.storage.LmdbLayout.NODE_OVERFLOWS;
+import static dev.quorate.server.storage.LmdbLayout.OVERFLOW;
+import static dev.quorate.server.storage.LmdbLayout.PAGE_HEADER_BYTES;
+import static dev.quorate.server.storage.LmdbLayout.PAGE_KIND_AT;
+import static dev.quorate.server.storage.LmdbLayout.PAGE_OFFSETS_END_AT;
+import static dev.quorate.server.storage.LmdbLayout.TREE_ROOT_AT;
+
 import dev.quorate.core.model.KeyHash;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -7,40 +24,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches one table of a run in LMDB's pages, as version 1 of its data format lays them out. These pages have no checksums, and LMDB itself ends the
- * process on a garbled one. Here a damaged page gives no value or a wrong one, so each value has to prove which hashes it covers (rules.md R7).
- *
- * <pre>
- * page   u64 number | u16 unused | u16 flags | u16 end of the offsets | u16 unused | { u16 offset of a node }
- * node   u32 length of the value, or page of the child | u16 flags | u16 length of the key | key | value, or u64 its first page
- * </pre>
+ * Searches one table of a run in the pages of {@link dev.quorate.server.storage.LmdbLayout}. A damaged page gives no value or a wrong one, so each
+ * value has to prove which hashes it covers (rules.md R7).
  */
 final class RunTable {
-    static final int SMALLEST_PAGE_BYTES = 4 << 10;
-    static final int PAGE_HEADER_BYTES = 16;
-
     /** Each value begins with the id of its run. After a lost write, a page may still hold a sound block of a deleted run. */
     static final int TAG_BYTES = Integer.BYTES;
 
-    private static final int LARGEST_PAGE_BYTES = 64 << 10;
-    private static final int PAGE_FLAGS_AT = 10;
-    private static final int OFFSETS_END_AT = 12;
-    private static final int BRANCH = 1;
-    private static final int LEAF = 2;
-    private static final int OVERFLOW = 4;
-
-    private static final int NODE_FLAGS_AT = 4;
-    private static final int KEY_LENGTH_AT = 6;
-    private static final int KEY_AT = 8;
-    private static final int VALUE_AT = KEY_AT + KeyHash.LENGTH;
-    private static final int ON_OWN_PAGES = 1;
-
-    // In each of the first two pages, which describe the last two transactions.
-    private static final int PAGE_BYTES_AT = 40;
-    private static final int CATALOG_AT = 128;
-    private static final int TRANSACTION_AT = 144;
-    // In a value of the catalog.
-    private static final int ROOT_AT = 40;
+    private static final int VALUE_AT = NODE_HEADER_BYTES + KeyHash.LENGTH;
 
     /** Ends a cycle of damaged pages. A search descends at most twice, and the largest run has four levels. */
     private static final int MOST_PAGES = 16;
@@ -66,19 +57,21 @@ final class RunTable {
         this.lowestHigh = range.first().high();
         this.highestHigh = range.last().high();
         this.file = file;
-        this.pageBytes = file.nativeInt(PAGE_BYTES_AT);
+        this.pageBytes = file.nativeInt(META_PAGE_BYTES_AT);
         this.root = findRoot(StandardCharsets.UTF_8.encode(name));
     }
 
     private long findRoot(ByteBuffer name) {
         try {
-            long meta = file.nativeLong(TRANSACTION_AT) > file.nativeLong(pageBytes + TRANSACTION_AT) ? 0 : pageBytes;
-            long catalog = file.nativeLong(meta + CATALOG_AT) * pageBytes;
+            long meta = file.nativeLong(META_TRANSACTION_AT) > file.nativeLong(pageBytes + META_TRANSACTION_AT)
+                    ? 0
+                    : pageBytes;
+            long catalog = file.nativeLong(meta + META_CATALOG_AT + TREE_ROOT_AT) * pageBytes;
             for (int index = 0; index < Math.min(count(file, catalog), RunFile.MOST_TABLES); index++) {
                 long node = node(file, catalog, index);
-                if (file.slice(node + KEY_AT, file.nativeShort(node + KEY_LENGTH_AT))
+                if (file.slice(node + NODE_HEADER_BYTES, file.nativeShort(node + NODE_KEY_LENGTH_AT))
                         .equals(name)) {
-                    return file.nativeLong(node + KEY_AT + name.limit() + ROOT_AT) * pageBytes;
+                    return file.nativeLong(node + NODE_HEADER_BYTES + name.limit() + TREE_ROOT_AT) * pageBytes;
                 }
             }
             return NOWHERE;
@@ -120,7 +113,7 @@ final class RunTable {
     }
 
     private long valueOf(long node) {
-        return (file.nativeShort(node + NODE_FLAGS_AT) & ON_OWN_PAGES) == 0
+        return (file.nativeShort(node + NODE_FLAGS_AT) & NODE_OVERFLOWS) == 0
                 ? node + VALUE_AT
                 : file.nativeLong(node + VALUE_AT) * pageBytes + PAGE_HEADER_BYTES;
     }
@@ -160,11 +153,13 @@ final class RunTable {
     }
 
     private KeyHash keyOf(long node) {
-        return new KeyHash(file.bigEndianLong(node + KEY_AT), file.bigEndianLong(node + KEY_AT + Long.BYTES));
+        return new KeyHash(
+                file.bigEndianLong(node + NODE_HEADER_BYTES),
+                file.bigEndianLong(node + NODE_HEADER_BYTES + Long.BYTES));
     }
 
     private boolean isBranch(long page) {
-        return (file.nativeShort(page + PAGE_FLAGS_AT) & BRANCH) != 0;
+        return (file.nativeShort(page + PAGE_KIND_AT) & BRANCH) != 0;
     }
 
     private long search(long high, long low) {
@@ -202,7 +197,7 @@ final class RunTable {
         int to = end;
         int probe = Math.max(from, Math.min(guess, to - 1));
         for (long step = 1; from < to; step *= 2) {
-            long key = node(file, page, probe) + KEY_AT;
+            long key = node(file, page, probe) + NODE_HEADER_BYTES;
             if (RunCursor.compare(file.bigEndianLong(key), file.bigEndianLong(key + Long.BYTES), high, low) < 0) {
                 from = probe + 1;
                 probe = (int) Math.min(probe + step, (from + to) >>> 1);
@@ -215,7 +210,7 @@ final class RunTable {
     }
 
     private long highAt(long page, int index) {
-        return file.bigEndianLong(node(file, page, index) + KEY_AT);
+        return file.bigEndianLong(node(file, page, index) + NODE_HEADER_BYTES);
     }
 
     private long child(long page, int index) {
@@ -223,7 +218,7 @@ final class RunTable {
     }
 
     private static int count(MappedRun file, long page) {
-        return (file.nativeShort(page + OFFSETS_END_AT) - PAGE_HEADER_BYTES) / Short.BYTES;
+        return (file.nativeShort(page + PAGE_OFFSETS_END_AT) - PAGE_HEADER_BYTES) / Short.BYTES;
     }
 
     private static long node(MappedRun file, long page, int index) {
@@ -239,9 +234,9 @@ final class RunTable {
             long number = file.nativeLong(page);
             boolean isPage = number > 0
                     && page % number == 0
-                    && page / number >= SMALLEST_PAGE_BYTES
-                    && page / number <= LARGEST_PAGE_BYTES;
-            int flags = isPage ? file.nativeShort(page + PAGE_FLAGS_AT) : 0;
+                    && page / number >= MIN_SYSTEM_PAGE_BYTES
+                    && page / number <= MAX_PAGE_BYTES;
+            int flags = isPage ? file.nativeShort(page + PAGE_KIND_AT) : 0;
             if ((flags & OVERFLOW) != 0) {
                 return page + PAGE_HEADER_BYTES;
             }

@@ -3,6 +3,7 @@ package dev.quorate.server.storage.runs;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.HashSpans;
+import dev.quorate.server.storage.LmdbLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ final class SoundBlocks {
         this.runId = runId;
         // The spans of the blocks so far, joined where they touch: first hash by last one.
         Map<KeyHash, KeyHash> covered = new HashMap<>();
-        for (long page = 0; page < file.length(); page += RunTable.SMALLEST_PAGE_BYTES) {
+        for (long page = 0; page < file.length(); page += LmdbLayout.MIN_SYSTEM_PAGE_BYTES) {
             if (page % AHEAD_BYTES == 0) {
                 pace.step();
                 Prefetch.from(file.from(page), Math.min(AHEAD_BYTES, file.length() - page));
