@@ -16,9 +16,9 @@ import java.util.Optional;
 /**
  * The measurements of one phase.
  *
- * @param reads where the node read LMDB
+ * @param reads where the node read its data files
  * @param warmRecent of the stream of reads of keys in memory tables
- * @param warmStored of the stream of reads of keys that LMDB had in memory
+ * @param warmStored of the stream of reads of keys that were in the page cache
  * @param majorFaults of the node
  * @param diskReadBytes of the node, read-ahead included
  */

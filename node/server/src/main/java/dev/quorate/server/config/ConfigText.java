@@ -77,7 +77,7 @@ public final class ConfigText {
               # With less free disk space, puts are refused. The larger of both counts.
               reserve: 1GiB
               reservePercent: 5
-              # Which thread reads LMDB: loop, pool or auto.
+              # Which thread reads the data files: loop, pool or auto.
               reads: auto
               # The pool grows to this size while reads wait for the disk.
               readThreads: 64

@@ -16,8 +16,8 @@ import java.time.Duration;
  * @param memoryTableAge after which a memory table that holds anything is frozen, however small
  * @param mapBytes of address space for LMDB, and the most it can hold; 0 chooses what the disk can hold
  * @param diskReserveBytes free disk below which values from clients are refused; {@code diskReservePercent} of the disk if that is more
- * @param reads where LMDB is read
- * @param readThreads the most in the pool that reads LMDB when the loop should not
+ * @param reads where the data files are read
+ * @param readThreads the most in the pool that reads them when the loop should not
  * @param closeTimeout how long an orderly end may flush
  */
 public record StorageConfig(
@@ -33,7 +33,7 @@ public record StorageConfig(
         int readThreads,
         Duration closeTimeout) {
 
-    /** Which thread reads LMDB. */
+    /** Which thread reads the data files. */
     public enum ReadMode {
         /** The event loop: fastest while the data is in the page cache, but a page fault stops the loop. */
         LOOP,

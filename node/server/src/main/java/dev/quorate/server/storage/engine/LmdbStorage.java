@@ -54,14 +54,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The storage of a node, as one event loop uses it. A write goes to the active memory table and to the commit log, whose sync acknowledges it. Full or
- * old memory tables are frozen, and flushed in the background: their records to a sorted run, and all other tables to {@code data.mdb}. A read looks in
- * the memory tables, newest first, and then in those files, which this class together calls LMDB.
+ * old memory tables are frozen, and flushed in the background: their records to a sorted run, and all other tables to {@code data.mdb}. LMDB writes both.
+ * A read looks in the memory tables, newest first, and then in those files. The node searches the runs with its own code, which verifies their checksums,
+ * and reads only {@code data.mdb} through LMDB.
  *
  * <p>Further loops have memory tables of their own, and share the rest ({@link SharedStorage}). They must write different keys: a loop sees
  * another one's writes only once they are flushed. The storage of the first loop opens and closes all.
  *
- * <p>In its directory: {@code LOCK}, {@code log/} (see {@link CommitLog}), {@code lmdb/}. LMDB together with the log after LMDB's checkpoint is
- * complete at every moment; after an orderly {@link #close} LMDB alone is.
+ * <p>In its directory: {@code LOCK}, {@code log/} (see {@link CommitLog}), {@code lmdb/}. The files of {@code lmdb/} and the log after their
+ * checkpoint are complete at every moment. After an orderly {@link #close}, those files alone are.
  *
  * <p>What is refused when:
  *
