@@ -16,6 +16,8 @@ import (
 // A store is the nodes of a cluster, or gateways in front of them.
 type store interface {
 	use(endpoints []string) error
+	// each has a store for every endpoint, which uses only that one.
+	each() []store
 	perform(c *client, in request) response
 }
 

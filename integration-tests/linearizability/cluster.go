@@ -51,6 +51,15 @@ func (nodes *cluster) use(endpoints []string) error {
 	return nil
 }
 
+func (nodes *cluster) each() (single []store) {
+	nodes.mutex.Lock()
+	defer nodes.mutex.Unlock()
+	for _, node := range nodes.all {
+		single = append(single, &cluster{tls: nodes.tls, token: nodes.token, all: []*grpc.ClientConn{node}})
+	}
+	return single
+}
+
 // anyNode returns a connected node, or nil. A write to any other would only add an unknown outcome.
 func (nodes *cluster) anyNode(random *rand.Rand) *grpc.ClientConn {
 	nodes.mutex.Lock()

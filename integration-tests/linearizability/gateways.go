@@ -61,6 +61,15 @@ func (g *gateways) use(urls []string) error {
 	return nil
 }
 
+func (g *gateways) each() (single []store) {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	for _, one := range g.all {
+		single = append(single, &gateways{all: []*gateway{{Client: one.Client}}})
+	}
+	return single
+}
+
 func (g *gateways) choose(c *client) *gateway {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

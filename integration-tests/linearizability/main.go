@@ -26,6 +26,9 @@ type progress struct {
 	Answered int64 `json:"answered"`
 	Unknown  int64 `json:"unknown"`
 	ToReuse  int   `json:"toReuse"`
+	// The longest outage of a key since the last step, and the number of those that last.
+	OutageMillis int64 `json:"outageMillis"`
+	Outages      int   `json:"outages"`
 	verdict
 }
 
@@ -54,6 +57,7 @@ func main() {
 		if err := steps.Decode(&next); err != nil {
 			log.Fatal(err)
 		}
+		outage, lasting := load.outages.report(time.Now())
 		var found verdict
 		if next.Check {
 			found = check(load.stop(cluster))
@@ -64,7 +68,8 @@ func main() {
 		} else if err := cluster.use(next.Endpoints); err != nil {
 			log.Fatal(err)
 		}
-		if err := answers.Encode(progress{load.answered.Load(), load.unknown.Load(), load.keysToReuse(), found}); err != nil {
+		answer := progress{load.answered.Load(), load.unknown.Load(), load.keysToReuse(), outage.Milliseconds(), lasting, found}
+		if err := answers.Encode(answer); err != nil {
 			log.Fatal(err)
 		}
 	}

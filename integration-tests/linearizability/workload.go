@@ -42,7 +42,8 @@ type workload struct {
 	begin             time.Time
 	pace              *time.Ticker
 	stopping          atomic.Bool
-	groups            sync.WaitGroup
+	running           sync.WaitGroup
+	outages           outages
 
 	mutex        sync.Mutex
 	all, resting []*history
@@ -61,9 +62,9 @@ func (w *workload) start(nodes store) {
 	for group := range keysAtOnce {
 		clients := make([]*client, clientsPerKey)
 		for i := range clients {
-			clients[i] = &client{store: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, uint64(group*clientsPerKey+i)))}
+			clients[i] = w.newClient(nodes, uint64(group*clientsPerKey+i))
 		}
-		w.groups.Go(func() {
+		w.running.Go(func() {
 			for !w.stopping.Load() {
 				<-w.pace.C
 				w.contend(clients, w.nextKey())
@@ -72,14 +73,18 @@ func (w *workload) start(nodes store) {
 	}
 }
 
+func (w *workload) newClient(nodes store, number uint64) *client {
+	return &client{store: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, number))}
+}
+
 // stop ends with a read of every key. A key that cannot be read ends the program.
 func (w *workload) stop(nodes store) []*history {
 	w.stopping.Store(true)
-	w.groups.Wait()
-	reader := &client{store: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, math.MaxUint64))}
+	w.running.Wait()
+	reader := w.newClient(nodes, math.MaxUint64)
 	for _, key := range w.all {
 		reader.key = key.name
-		for began := time.Now(); w.record(reader, key, request{kind: get}) != done; {
+		for began := time.Now(); w.perform(reader, key, request{kind: get}) != done; {
 			if time.Since(began) > patience {
 				log.Fatalf("%s cannot be read in the healed cluster", key.name)
 			}
@@ -149,7 +154,32 @@ func (w *workload) readEarlierKey(reader *client) {
 	w.record(reader, key, request{kind: get})
 }
 
+// record counts the operation, and probes its key if it is late or fails.
 func (w *workload) record(one *client, key *history, in request) outcome {
+	began, ended := time.Now(), make(chan outcome, 1)
+	w.running.Go(func() {
+		select {
+		case result := <-ended:
+			if result == done || result == refused {
+				return
+			}
+		case <-time.After(lateAfter):
+		}
+		w.probe(one.store, key, began)
+	})
+	result := w.perform(one, key, in)
+	ended <- result
+	switch result {
+	case done, refused:
+		w.answered.Add(1)
+	case unknown:
+		w.unknown.Add(1)
+	}
+	return result
+}
+
+// perform adds the operation to the history, unless it has had no effect.
+func (w *workload) perform(one *client, key *history, in request) outcome {
 	called := time.Since(w.begin)
 	out := one.store.perform(one, in)
 	operation := porcupine.Operation{Input: in, Output: out, Call: int64(called), Return: int64(time.Since(w.begin))}
@@ -158,9 +188,6 @@ func (w *workload) record(one *client, key *history, in request) outcome {
 		return noEffect
 	case unknown:
 		operation.Return = math.MaxInt64
-		w.unknown.Add(1)
-	default:
-		w.answered.Add(1)
 	}
 	key.mutex.Lock()
 	defer key.mutex.Unlock()

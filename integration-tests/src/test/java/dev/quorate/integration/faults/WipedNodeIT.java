@@ -45,8 +45,11 @@ final class WipedNodeIT {
 
     private static final Duration PATIENCE = Patience.LIMIT.plusMillis(KEYS / 4);
 
-    @TempDir
-    private Path folder;
+    private final Path folder;
+
+    WipedNodeIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
 
     @Test
     void aNodeThatLostItsDiskIsRestoredWhileStrictReadsMissNothing() throws Exception {

@@ -150,7 +150,7 @@ final class LinearizabilityIT {
         goOn(collected() + " records collected", OPERATIONS / 20);
         do {
             eachFault();
-        } while (answered() < OPERATIONS || clients.keysToReuse() > 0);
+        } while (progress().answered() < OPERATIONS || clients.keysToReuse() > 0);
     }
 
     private long collected() {
@@ -291,18 +291,18 @@ final class LinearizabilityIT {
     }
 
     private void goOn(String phase, int operations) throws IOException {
-        long before = answered();
-        System.out.println("LinearizabilityIT: after " + before + " operations: " + phase);
+        clients.phase(phase);
+        Porcupine.Progress before = progress();
+        System.out.println("LinearizabilityIT: after " + before.answered() + " operations: " + phase);
         await("answers during: " + phase)
                 .atMost(Patience.LIMIT.plusMillis(10L * operations))
                 .pollInterval(POLL)
-                .until(() -> answered() >= before + operations);
+                .until(() -> progress().isServed(before, operations));
     }
 
     /** Also gives the clients the nodes that have joined. */
-    private long answered() throws IOException {
+    private Porcupine.Progress progress() throws IOException {
         return clients.progress(
-                        cluster.nodes().stream().map(ClusterNode::clientAddress).toList())
-                .answered();
+                cluster.nodes().stream().map(ClusterNode::clientAddress).toList());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -20,9 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The Go program of {@code integration-tests/linearizability}: its clients run from the start, until it is asked for its verdict on their histories. */
+/**
+ * The Go program of {@code integration-tests/linearizability}: its clients run from the start, until it is asked for its verdict on their histories. A
+ * {@link Budget} bounds how long one of their keys may stay unavailable at all nodes.
+ */
 public final class Porcupine implements AutoCloseable {
     private final DriverProcess clients;
+    private final Budget budget = new Budget("Porcupine's clients");
 
     /** Lints, tests and builds the program, unless an earlier test has done so with the same sources. Skips the test without Go. */
     public static Path build() throws IOException, InterruptedException {
@@ -50,8 +55,28 @@ public final class Porcupine implements AutoCloseable {
                 "./linearizability -seed " + Long.toUnsignedString(Trial.SEED) + " " + options, built);
     }
 
-    /** @param unknown writes that may or may not have been applied */
-    public record Progress(long answered, long unknown) {}
+    /**
+     * @param unknown writes that may or may not have been applied
+     * @param outages keys with a late or failed operation, which no node has served since
+     */
+    public record Progress(long answered, long unknown, int outages) {
+        /** A fault must last until then, or it would end before a slow failover shows. */
+        public boolean isServed(Progress before, int operations) {
+            return answered >= before.answered + operations && outages == 0;
+        }
+    }
+
+    /** Prints how much of the budget is used, and names the next phase. */
+    public void phase(String next) {
+        budget.phase(next);
+    }
+
+    private JsonObject perform(JsonObject step) throws IOException {
+        JsonObject answer = clients.perform(step);
+        budget.waited(Duration.ofMillis(answer.get("outageMillis").getAsLong()), "a key that no node has served");
+        budget.check();
+        return answer;
+    }
 
     /** Also gives the clients these endpoints. */
     public Progress progress(List<String> endpoints) throws IOException {
@@ -59,35 +84,38 @@ public final class Porcupine implements AutoCloseable {
         endpoints.forEach(addresses::add);
         JsonObject step = new JsonObject();
         step.add("endpoints", addresses);
-        JsonObject answer = clients.perform(step);
+        JsonObject answer = perform(step);
         return new Progress(
-                answer.get("answered").getAsLong(), answer.get("unknown").getAsLong());
+                answer.get("answered").getAsLong(),
+                answer.get("unknown").getAsLong(),
+                answer.get("outages").getAsInt());
     }
 
     /** From now on the clients make at most so many operations a second. */
     public void pace(int rate) throws IOException {
         JsonObject step = new JsonObject();
         step.addProperty("rate", rate);
-        clients.perform(step);
+        perform(step);
     }
 
     /** The clients use each key once more that they have left at least so long ago, before any new one. */
     void reuseKeysIdleFor(Duration idle) throws IOException {
         JsonObject step = new JsonObject();
         step.addProperty("reuseAfterSeconds", idle.toSeconds());
-        clients.perform(step);
+        perform(step);
     }
 
     /** How many of those keys are left. */
     int keysToReuse() throws IOException {
-        return clients.perform(new JsonObject()).get("toReuse").getAsInt();
+        return perform(new JsonObject()).get("toReuse").getAsInt();
     }
 
     /** Ends the clients, and prints the counts after this label. */
     public JsonObject verdict(String label) throws IOException {
         JsonObject check = new JsonObject();
         check.addProperty("check", true);
-        JsonObject verdict = clients.perform(check);
+        JsonObject verdict = perform(check);
+        budget.judge();
         JsonObject counts = verdict.deepCopy();
         counts.remove("example");
         System.out.println(label + ": " + counts);

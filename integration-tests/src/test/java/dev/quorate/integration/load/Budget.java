@@ -1,5 +1,6 @@
 package dev.quorate.integration.load;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -7,10 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the failed calls of sequential clients, whatever their reasons: overload and timeouts are also the symptoms of a broken failover. Each client may
- * have three failures in a phase, and three more each time a fault strikes. Thread-safe.
+ * have three failures in a phase, and three more each time a fault strikes. It also bounds how long a client waits for one key. Thread-safe.
  */
 public final class Budget {
     public static final int FAILURES = 3;
+
+    /** The stall that {@link Repetitions} outlast. A failover takes less than a second, after a call that may have waited two for its deadline. */
+    public static final Duration MAX_DELAY = Duration.ofSeconds(7);
 
     /** {@code -Dbudgets=false} lifts all budgets, for a busy machine. */
     static final boolean ENFORCED = !"false".equals(System.getProperty("budgets"));
@@ -29,6 +33,7 @@ public final class Budget {
     private final Map<String, Integer> failuresByClient = new TreeMap<>();
     private String phase = "the start";
     private int allowed = FAILURES;
+    private Duration longestDelay = Duration.ZERO;
     private @Nullable Object lastFailure;
     private @Nullable String excess;
 
@@ -46,6 +51,7 @@ public final class Budget {
         judge();
         phase = next;
         allowed = FAILURES;
+        longestDelay = Duration.ZERO;
         lastFailure = null;
         failuresByClient.clear();
     }
@@ -81,6 +87,19 @@ public final class Budget {
         }
     }
 
+    /**
+     * Notes that a client has waited so long for a key, whether or not it is served by now. It throws nothing, since clients have threads of their own.
+     *
+     * @param forWhat names the key in the error
+     */
+    public synchronized void waited(Duration delay, String forWhat) {
+        longestDelay = delay.compareTo(longestDelay) > 0 ? delay : longestDelay;
+        if (enforced && delay.compareTo(MAX_DELAY) > 0 && excess == null) {
+            excess = "%s, %s: a client has waited %d ms, and its budget is %d ms. It waited for %s"
+                    .formatted(name, phase, delay.toMillis(), MAX_DELAY.toMillis(), forWhat);
+        }
+    }
+
     public synchronized boolean isExceeded() {
         return excess != null;
     }
@@ -96,6 +115,10 @@ public final class Budget {
         int most = failuresByClient.values().stream().reduce(0, Math::max);
         String details = most == 0 ? "" : " " + failuresByClient + ", the last: " + lastFailure;
         print(name + ", " + phase + details, most, allowed);
+        if (!longestDelay.isZero()) {
+            System.out.printf(
+                    "delay: %d of %d ms used: %s, %s%n", longestDelay.toMillis(), MAX_DELAY.toMillis(), name, phase);
+        }
         check();
     }
 

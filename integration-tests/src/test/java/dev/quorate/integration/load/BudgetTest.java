@@ -52,6 +52,24 @@ final class BudgetTest {
     }
 
     @Test
+    void aClientMayWaitSevenSecondsEvenDuringAFault() {
+        budget.fault("killed");
+        budget.waited(Duration.ofSeconds(7), "a");
+        assertThat(budget.isExceeded()).isFalse();
+
+        budget.waited(Duration.ofSeconds(9), "the key b");
+        assertThatThrownBy(budget::check).hasMessageContainingAll("killed", "9000 ms", "7000 ms", "the key b");
+    }
+
+    @Test
+    void aLiftedBudgetAllowsAnyDelay() {
+        Budget lifted = new Budget("test", false);
+        lifted.waited(Duration.ofMinutes(1), "a");
+
+        assertThat(lifted.isExceeded()).isFalse();
+    }
+
+    @Test
     void oneInAHundredConcurrentCallsMayFail() {
         assertThat(Budget.shareOf(100)).isEqualTo(3);
         assertThat(Budget.shareOf(2_099)).isEqualTo(20);

@@ -208,7 +208,7 @@ public final class Load implements AutoCloseable {
     }
 
     /** Each client closes its connections between two operations, and goes on with these credentials. */
-    public void reconnect(UnaryOperator<QuorateClient.Builder> with) {
+    void reconnect(UnaryOperator<QuorateClient.Builder> with) {
         reconnected.set(0);
         credentials = with::apply;
         await("all clients have reconnected").until(() -> reconnected.get() == threads.size() || !defects.isEmpty());

@@ -6,6 +6,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.cluster.Replicas;
+import dev.quorate.sdk.QuorateClient;
 import dev.quorate.simulation.check.HistoryChecker;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.testing.Patience;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs a cluster under load through phases, with a fault or without, and demands this:
@@ -25,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *   <li>Outside of faults, no request fails but by {@link Starvation}.
  *   <li>Every client is served in every phase. A phase ends only then, see {@link #serve}.
  *   <li>No client has more failures than its {@link Budget} allows, even during a fault.
+ *   <li>No key stays unavailable for longer than that budget allows, as a {@link DelayProbe} finds.
  * </ul>
  *
  * The exact number of requests that a fault fails is checked on virtual time.
@@ -50,6 +53,7 @@ public final class Trial implements AutoCloseable {
     private final boolean ownsCluster;
     private final Budget budget;
     private final Load load;
+    private final List<DelayProbe> probes;
     private final Queue<Load.Failed> typedFailures = new ConcurrentLinkedQueue<>();
     private final List<Runnable> demands = new ArrayList<>();
     private final List<Phase> ended = new ArrayList<>();
@@ -66,6 +70,10 @@ public final class Trial implements AutoCloseable {
         System.out.println(name + ": repeat the choices with -Dseed=" + SEED);
         budget = new Budget(name);
         load = Load.start(cluster, seeds, clients, budget);
+        probes = seeds.stream()
+                .map(first -> DelayProbe.start(first, cluster::authorize, budget))
+                .toList();
+        probes.forEach(probe -> alsoServe(probe::awaitService));
         phaseBeganNanos = System.nanoTime();
     }
 
@@ -130,6 +138,12 @@ public final class Trial implements AutoCloseable {
         load.serveAll(what, () -> demands.forEach(Runnable::run));
     }
 
+    /** Each client closes its connections between two operations, and goes on with these credentials. */
+    public void reconnect(UnaryOperator<QuorateClient.Builder> credentials) {
+        load.reconnect(credentials);
+        probes.forEach(probe -> probe.reconnect(credentials));
+    }
+
     /** Restarts a node in good order with that release. It stays down until every client is served without it. */
     public void restart(ClusterNode node, String release) throws IOException, InterruptedException {
         cluster.restartWith(node, release, this::serve);
@@ -173,6 +187,7 @@ public final class Trial implements AutoCloseable {
     public void endLoad() throws InterruptedException {
         serve();
         typed.ifPresent(TypedWrites::stop);
+        probes.forEach(DelayProbe::stop);
         load.stop();
         endPhase();
         budget.judge();
@@ -234,6 +249,7 @@ public final class Trial implements AutoCloseable {
     @Override
     public void close() {
         typed.ifPresent(TypedWrites::close);
+        probes.forEach(DelayProbe::close);
         load.close();
         if (ownsCluster) {
             cluster.close();

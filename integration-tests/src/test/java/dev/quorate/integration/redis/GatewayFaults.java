@@ -137,9 +137,10 @@ final class GatewayFaults {
     }
 
     private void goOn(String phase, int operations) throws IOException {
+        clients.phase(phase);
         Porcupine.Progress before = progress();
         System.out.println("RedisClientsIT: after " + before + ": " + phase);
-        awaitThat("answers while " + phase, () -> progress().answered() >= before.answered() + operations);
+        awaitThat("answers while " + phase, () -> progress().isServed(before, operations));
     }
 
     private static void awaitThat(String what, Callable<Boolean> condition) {

@@ -134,7 +134,7 @@ public final class Securing {
 
     private void reconnect(String phase, UnaryOperator<QuorateClient.Builder> credentials) {
         trial.phase(phase);
-        trial.load().reconnect(credentials);
+        trial.reconnect(credentials);
         trial.goOnFor(OPERATIONS);
     }
 
