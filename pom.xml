@@ -16,26 +16,30 @@
     </license>
   </licenses>
 
+  <!-- Those of the quick build. Most profiles add testing/all, with the benchmarks, the packages, YCSB and the integration tests. -->
   <modules>
     <module>distribution/bom</module>
     <module>proto/kv</module>
     <module>proto/peer</module>
     <module>proto</module>
+    <module>proto/tests</module>
     <module>testing</module>
+    <module>testing/tests</module>
     <module>certificates</module>
+    <module>certificates/tests</module>
     <module>node</module>
     <module>sdk-java</module>
+    <module>sdk-java/tests</module>
     <module>redis</module>
+    <module>redis/tests</module>
     <module>cli</module>
-    <module>benchmarks</module>
-    <module>distribution</module>
-    <module>examples/ycsb</module>
-    <module>integration-tests</module>
     <module>testing/totals</module>
   </modules>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- When testing/totals prints the totals. In a build with testing/all, that module does. -->
+    <totals.phase>verify</totals.phase>
     <skipTests>false</skipTests>
     <maven.test.skip>false</maven.test.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -114,16 +118,17 @@
     <!-- These save a sixth of a node's start: no collections while classes load, no verification of what javac has just written, huge pages where
          Linux offers them, and no events of Netty for the flight recorder. -->
     <test.quick.start>-XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages -Xlog:pagesize=off -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false</test.quick.start>
-    <!-- JUnit tag expressions. Without a profile, unit tests run unless they are tagged "full", and integration tests only if they are tagged "quick". -->
+    <!-- JUnit tag expressions. Without a profile, unit tests run unless they are tagged "full". -->
     <test.tags>!full</test.tags>
-    <it.tags>quick</it.tags>
     <all.tags>any() | none()</all.tags>
     <!-- Scales the number of seeds of laws and simulations. Those beyond a factor of 1 are fresh in each run. -->
     <seeds.factor>0.1</seeds.factor>
     <!-- How many classes of integration tests run at a time. -->
     <it.forks>1</it.forks>
-    <!-- Whether integration tests bound their failed calls. The quick build must pass on any machine, and -Dbudgets=false is for a busy one. -->
-    <budgets>false</budgets>
+    <!-- Whether integration tests bound their failed calls. -Dbudgets=false is for a busy machine. -->
+    <budgets>true</budgets>
+    <!-- The quick build runs no integration tests. -->
+    <skipITs>true</skipITs>
     <!-- When the artifacts go into the repository of OwnProjectIT. Maven refuses that step when it is offline, so the quick build has none. -->
     <own-project.phase>none</own-project.phase>
     <former-totals.phase>initialize</former-totals.phase>
@@ -271,6 +276,11 @@
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
                 <include>.ci/*.java</include>
+                <!-- These modules are not part of the quick build, and so not of ./mvnw spotless:apply. The root formats them. -->
+                <include>benchmarks/src/*/java/**/*.java</include>
+                <include>distribution/src/build/*.java</include>
+                <include>examples/ycsb/src/*/java/**/*.java</include>
+                <include>integration-tests/src/test/java/**/*.java</include>
               </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
@@ -314,7 +324,6 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${jvm.flags} ${test.memory} ${test.tuning} -Dquorate.log.toSystemErr=true -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
-            <groups>${it.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL><AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED></environmentVariables>
             <excludedEnvironmentVariables>${test.hidden.variables}</excludedEnvironmentVariables>
             <systemPropertyVariables><test.checkout>${maven.multiModuleProjectDirectory}</test.checkout></systemPropertyVariables>
@@ -470,6 +479,19 @@
         </plugins>
       </build>
     </profile>
+    <!-- A build without tests makes everything, the packages too. -->
+    <profile>
+      <id>tests-not-run</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <modules><module>testing/all</module></modules>
+      <properties><totals.phase>none</totals.phase></properties>
+    </profile>
+    <profile>
+      <id>tests-not-compiled</id>
+      <activation><property><name>maven.test.skip</name></property></activation>
+      <modules><module>testing/all</module></modules>
+      <properties><totals.phase>none</totals.phase></properties>
+    </profile>
     <!-- Older versions of macOS have no C.UTF-8. -->
     <profile>
       <id>macos</id>
@@ -481,12 +503,13 @@
     <!-- All tests with all their seeds, the check of the format, and static analysis, which takes several times as long as compiling. -->
     <profile>
       <id>full</id>
+      <modules><module>testing/all</module></modules>
       <properties>
+        <totals.phase>none</totals.phase>
         <test.tags>${all.tags}</test.tags>
-        <it.tags>${all.tags}</it.tags>
+        <skipITs>false</skipITs>
         <seeds.factor>1</seeds.factor>
         <it.forks>2</it.forks>
-        <budgets>true</budgets>
         <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
       <build>
@@ -562,12 +585,45 @@
         </pluginManagement>
       </build>
     </profile>
+    <!-- With -Pfull,prebuilt, tests run on what an earlier build has made. So .ci/run builds once for all its suites. -->
+    <profile>
+      <id>prebuilt</id>
+      <properties>
+        <maven.clean.skip>true</maven.clean.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <mdep.skip>true</mdep.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <exec.skip>true</exec.skip>
+        <cyclonedx.skip>true</cyclonedx.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <jdeb.skip>true</jdeb.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-resources-plugin</artifactId>
+              <configuration><skip>true</skip></configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration><skipMain>true</skipMain><skip>true</skip></configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, with all their seeds, and print to the console.
          They may run for long or measure, so they have the optimising compiler. -->
     <profile>
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
+      <modules><module>testing/all</module></modules>
       <properties>
+        <totals.phase>none</totals.phase>
         <test.quiet>false</test.quiet>
         <test.tuning></test.tuning>
         <test.tags>${all.tags}</test.tags>
@@ -577,26 +633,28 @@
     <profile>
       <id>named-integration-tests</id>
       <activation><property><name>it.test</name></property></activation>
+      <modules><module>testing/all</module></modules>
       <properties>
+        <totals.phase>none</totals.phase>
         <test.quiet>false</test.quiet>
         <test.tuning></test.tuning>
         <test.node.tuning></test.node.tuning>
         <test.go.gc>100</test.go.gc>
         <test.nodejs.tuning></test.nodejs.tuning>
         <test.quick.start></test.quick.start>
-        <it.tags>${all.tags}</it.tags>
-        <budgets>true</budgets>
+        <skipITs>false</skipITs>
         <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
     </profile>
     <!-- All tests at full size, with fresh seeds. It needs an idle machine for many hours. -->
     <profile>
       <id>soak</id>
+      <modules><module>testing/all</module></modules>
       <properties>
+        <totals.phase>none</totals.phase>
         <test.tags>${all.tags}</test.tags>
-        <it.tags>${all.tags}</it.tags>
+        <skipITs>false</skipITs>
         <seeds.factor>10</seeds.factor>
-        <budgets>true</budgets>
         <test.timeout>2 h</test.timeout>
         <test.tuning></test.tuning>
         <test.node.tuning></test.node.tuning>
@@ -611,8 +669,8 @@
         <test.sizes>
           -Dautoscale.full=true -Dbackup.full=true -Dlifecycle.full=true -Dlifecycle.soak=true -Dlinks.full=true -Dsdk.full=true
           -Dchanges.full=true -Dgrowth.full=true -Dredis.full=true -Dlinearizability.operations=1000000 -Dimport.rows=1000000
-          -Dkubernetes.full=true -Dbulk.full=true -Dbucket.neighbours=10000000 -Dconversion.seeds=5 -Dquery.tombstones=1000000
-          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dbudgets.full=true -Dupgrade.full=true
+          -Dbulk.full=true -Dbucket.neighbours=10000000 -Dconversion.seeds=5 -Dquery.tombstones=1000000
+          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3
         </test.sizes>
       </properties>
     </profile>

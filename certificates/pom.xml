@@ -11,7 +11,4 @@
   <artifactId>quorate-certificates</artifactId>
   <name>Quorate certificates</name>
   <description>Reads PEM files and issues certificates, with the JDK alone.</description>
-  <dependencies>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
-  </dependencies>
 </project>

@@ -63,11 +63,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <configuration><java><includes><include>src/build/*.java</include></includes></java></configuration>
-      </plugin>
       <!-- In this order. Maven leaves out the first when it is offline, and the package then has no sbom.json. -->
       <!-- Its validator warns about keywords in the schema of CycloneDX itself, so .mvn/jvm.config shows only its errors. -->
       <plugin>

@@ -35,6 +35,15 @@
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- Built first, for the tests of the packages. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-distribution</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
@@ -84,16 +93,9 @@
     </plugins>
   </build>
 
-  <!-- The tests of the packages need them built first. The quick tests do not wait for them. -->
   <profiles>
     <profile>
       <id>full</id>
-      <dependencies>
-        <dependency>
-          <groupId>dev.quorate</groupId><artifactId>quorate-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -109,7 +111,7 @@
                 <id>alone</id>
                 <goals><goal>integration-test</goal><goal>verify</goal></goals>
                 <configuration>
-                  <groups>alone &amp; (${it.tags})</groups>
+                  <groups>alone</groups>
                   <forkCount>1</forkCount>
                   <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
                 </configuration>
@@ -118,25 +120,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>soak</id>
-      <dependencies>
-        <dependency>
-          <groupId>dev.quorate</groupId><artifactId>quorate-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <id>named-integration-tests</id>
-      <activation><property><name>it.test</name></property></activation>
-      <dependencies>
-        <dependency>
-          <groupId>dev.quorate</groupId><artifactId>quorate-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
     </profile>
   </profiles>
 </project>

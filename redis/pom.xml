@@ -17,9 +17,5 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>party.iroiro.luajava</groupId><artifactId>lua51</artifactId></dependency>
     <dependency><groupId>party.iroiro.luajava</groupId><artifactId>lua51-platform</artifactId><classifier>natives-desktop</classifier><scope>runtime</scope></dependency>
-    <!-- For seeds and planted mistakes. -->
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -11,6 +11,11 @@
   <artifactId>quorate-sdk</artifactId>
   <name>Quorate Java SDK</name>
   <description>A client for Quorate, a replicated key-value store.</description>
+  <properties>
+    <unshaded.phase>package</unshaded.phase>
+    <shade.phase>package</shade.phase>
+    <jar.anew>true</jar.anew>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <!-- To compile only: programs get the version of quorate-proto, or bring their own. -->
@@ -25,12 +30,6 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- Only Codec.json needs it. -->
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId><scope>test</scope></dependency>
-    <!-- For planted mistakes. -->
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -46,8 +45,21 @@
         <configuration>
           <archive><manifestEntries><Automatic-Module-Name>quorate.sdk</Automatic-Module-Name></manifestEntries></archive>
           <!-- Otherwise a second build would shade the shaded jar, and keep its outdated messages. -->
-          <forceCreation>true</forceCreation>
+          <forceCreation>${jar.anew}</forceCreation>
         </configuration>
+        <executions>
+          <!-- For sdk-java/tests. -->
+          <execution>
+            <id>unshaded</id>
+            <phase>${unshaded.phase}</phase>
+            <goals><goal>jar</goal></goals>
+            <configuration>
+              <classifier>unshaded</classifier>
+              <outputDirectory>${project.build.directory}/unshaded</outputDirectory>
+              <forceCreation>false</forceCreation>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The SDK gets a private copy of the messages. Stubs that a program generates have the same class names, but may be of another release or protoc. -->
       <plugin>
@@ -57,6 +69,7 @@
         <executions>
           <execution>
             <id>private-messages</id>
+            <phase>${shade.phase}</phase>
             <goals><goal>shade</goal></goals>
             <configuration>
               <createDependencyReducedPom>false</createDependencyReducedPom>
@@ -82,23 +95,26 @@
     </plugins>
   </build>
   <profiles>
-    <!-- ./kvctl has no stubs of another release, so its first build saves this step. -->
+    <!-- ./kvctl has no stubs of another release, so its first build saves the shading. -->
     <profile>
       <id>launcher</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-jar-plugin</artifactId>
-            <!-- The launcher removes outdated jars itself. Running programs may have this one open while it adds the benchmarks. -->
-            <configuration><forceCreation>false</forceCreation></configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-shade-plugin</artifactId>
-            <executions><execution><id>private-messages</id><phase>none</phase></execution></executions>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <unshaded.phase>none</unshaded.phase>
+        <shade.phase>none</shade.phase>
+        <!-- The launcher removes outdated jars itself. Running programs may have this one open while it adds the benchmarks. -->
+        <jar.anew>false</jar.anew>
+      </properties>
+    </profile>
+    <profile>
+      <id>prebuilt</id>
+      <properties>
+        <shade.phase>none</shade.phase>
+        <jar.anew>false</jar.anew>
+      </properties>
+    </profile>
+    <profile>
+      <id>release</id>
+      <properties><unshaded.phase>none</unshaded.phase></properties>
     </profile>
   </profiles>
 </project>

@@ -12,13 +12,18 @@
   <artifactId>quorate-test-totals</artifactId>
   <packaging>pom</packaging>
   <name>Quorate test totals</name>
-  <description>The last step of a build, which prints the totals of all its tests.</description>
+  <description>The last step of the quick build, which prints the totals of all its tests.</description>
 
-  <!-- The modules on which no other depends, so that this one is built last. -->
+  <!-- The modules that have tests, so that this one is built last. -->
   <dependencies>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-redis-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-node-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-integration-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -29,7 +34,7 @@
         <version>3.5.0</version>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>${totals.phase}</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>${skipTests}</skip>

@@ -3,7 +3,6 @@ package dev.quorate.integration.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.KvctlModel;
-import dev.quorate.integration.Quick;
 import dev.quorate.server.app.Kvnode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +19,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The subcommands and options of kvctl and kvnode that the README and the docs name are those that {@code --help} lists. */
-@Quick
 final class DocumentedCommandsIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     /** In backticks, on an indented line or after a prompt; without its comment. */

@@ -3,7 +3,6 @@ package dev.quorate.integration.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.local.ClusterFolder;
-import dev.quorate.integration.Quick;
 import dev.quorate.integration.process.ClassArchive;
 import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.InProcessKvctl;
@@ -73,7 +72,6 @@ final class ReadmeIT {
     }
 
     @Test
-    @Quick
     @Order(1)
     void aNodeIsKilledAndCatchesUpAfterItsRestart() throws Exception {
         assertThat(runUntil(BLOCKS_UNTIL_THE_RESTART).steps())

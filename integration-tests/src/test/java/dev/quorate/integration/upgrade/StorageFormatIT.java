@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
-import dev.quorate.integration.Quick;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -202,7 +201,6 @@ final class StorageFormatIT {
      * with a separator was dropped.
      */
     @Test
-    @Quick
     void keepsTheGroupsOfFormat8() throws Exception {
         open("8-groups", 1);
 

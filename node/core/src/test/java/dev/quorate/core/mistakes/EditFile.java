@@ -18,9 +18,12 @@ import java.util.stream.Stream;
 record EditFile(Path source, List<String> imports, List<String> members, List<Edit> edits) {
     static final String FOLDER = "src/test/mistakes";
 
-    /** Tests run in the folder of their module, and may edit its classes. Those in {@code node} may also edit core and the simulation. */
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"), Path.of("../simulation/src/main/java"));
+    /** Tests run in the folder of their module, and may edit its classes and those of the module above it. Those in {@code node} may also edit core and the simulation. */
+    private static final List<Path> SOURCES = List.of(
+            Path.of("src/main/java"),
+            Path.of("../src/main/java"),
+            Path.of("../core/src/main/java"),
+            Path.of("../simulation/src/main/java"));
 
     /** May list further folders of sources, one a line. */
     private static final Path MORE_SOURCES = Path.of(FOLDER, "sources");
