@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -148,6 +149,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void failedPageIsAskedForAgain() {
         source.pageKeys = PAGE_KEYS;
         source.pagesLeft = 5;
@@ -155,6 +157,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void interruptedRestoreContinues() {
         create();
         target.putsLeft.set(50);
@@ -174,6 +177,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void restoreBeginsAgainIfItsKeysWereDeletedMeanwhile() {
         create();
         target.putsLeft.set(50);
@@ -187,6 +191,7 @@ class BackupCommandsTest {
 
     /** By then the bucket may be in use, and the rest of the restore would bring back keys that were deleted. */
     @Test
+    @Tag("full")
     void restoreIsNotContinuedUnaskedAfterADay() throws IOException {
         create();
         target.putsLeft.set(50);
@@ -207,6 +212,7 @@ class BackupCommandsTest {
 
     /** With R=1, a value that only two replicas have could be missed. */
     @Test
+    @Tag("full")
     void bucketGetsItsLargeWBeforeItIsFilledAndItsSmallRAfterwards() {
         on(source, "bucket", "set", "carts", "--w", "3", "--r", "1");
         create();
@@ -330,6 +336,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void bucketThatCannotBeReadCanBeLeftOut() {
         on(source, "bucket", "create", "cache", "--n", "1", "--r", "1");
         source.unavailableBucket = "cache";
@@ -344,6 +351,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void interruptedBackupOfSomeBucketsContinuesOnlyWithTheSameOnes() {
         source.pageKeys = PAGE_KEYS;
         source.add("cache");

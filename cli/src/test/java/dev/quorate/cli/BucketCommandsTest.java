@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,6 +190,7 @@ class BucketCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void copyPrintsCountsAsPlainDigitsForScripts() {
         node.pageKeys = 300;
         node.add("many");

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ class BulkWriterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {IMPORT, COPY, RESTORE})
+    @Tag("full")
     void aKeyIsWrittenAgainAfterAnUnknownOutcomeAndCheckedOnAllOwners(String command) {
         save();
         node.unacknowledged.add("k");
@@ -153,6 +155,7 @@ class BulkWriterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {IMPORT, COPY, RESTORE})
+    @Tag("full")
     void aValueThatHasExpiredOnlyByTheClockOfKvctlIsStored(String command) {
         node.secondsAhead = -86_400;
         node.store("from", "living", "v", Instant.now().minusSeconds(3600));
@@ -190,6 +193,7 @@ class BulkWriterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {IMPORT, COPY, RESTORE + " --resume"})
+    @Tag("full")
     void aMissingRightExitsWithTheCodeForDenied(String command) {
         save();
         node.refusals.put("k", FakeNode.refusal(Status.Code.PERMISSION_DENIED, "RIGHT_MISSING", "may not write"));
@@ -212,6 +216,7 @@ class BulkWriterTest {
         "set, import rows.jsonl --bucket typed",
         "set, del --prefix k --yes --bucket typed"
     })
+    @Tag("full")
     void aRepeatedWriteComesAfterTheAttemptThatMayStillBeApplied(String type, String command) throws IOException {
         prepareTyped(type);
         if (command.startsWith("del")) {

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class CertCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void theAuthorityIsReplacedInTwoStepsBehindALinkAndKeepsItsMode() throws Exception {
         Files.setPosixFilePermissions(ca, PosixFilePermissions.fromString("rw-r-----"));
         Files.createSymbolicLink(folder.resolve("link.pem"), ca);

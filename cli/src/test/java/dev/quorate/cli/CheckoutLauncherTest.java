@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +138,7 @@ final class CheckoutLauncherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-o json sim", "--help", "completion bash"})
+    @Tag("full")
     void theToolsAreBuiltWhenACommandFirstNeedsThem(String command) throws Exception {
         assertThat(kvctlWithJob("put bench sim")).doesNotContain("benchmarks");
         letTheJobsEnd();

@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ class ClusterCommandsTest {
             cluster commit plan2        | 0 | n1 is replaced by all other nodes, and is refused if it comes back.
             cluster replace n1 --unsafe | 2 | may lose writes that n1 acknowledged
             """)
+    @Tag("full")
     void whatCannotBeUndoneAsksInATerminal(String command, int exitCodeOfScripts, String consequence) {
         kvctl("cluster", "replace", "n1");
         for (String typed : new String[] {"", "\n", "no\n"}) {
@@ -255,6 +257,7 @@ class ClusterCommandsTest {
 
     @ParameterizedTest
     @CsvSource({"cluster commit", "cluster commit --wait", "hints wait --for 1ms"})
+    @Tag("full")
     void aCommandThatLostKeysHoldUpNamesTheCureOnce(String command) {
         kvctl("cluster", "weight", "n2", "2");
         losesKeys();

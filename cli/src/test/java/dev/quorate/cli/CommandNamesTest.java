@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,6 +97,7 @@ class CommandNamesTest {
                 "transfers | did you mean 'kvctl cluster transfers'?",
                 "node frobnicate | the commands of kvctl node are status, compact"
             })
+    @Tag("full")
     void aWordThatNamesNoCommandGetsASuggestion(String line, String suggestion) {
         Run run = kvctl(line);
 

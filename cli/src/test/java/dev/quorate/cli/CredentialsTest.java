@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +66,7 @@ class CredentialsTest {
     }
 
     @Test
+    @Tag("full")
     void keyOfTheAuthorityMakesAnAdministratorWhoseCertificateIsKept() throws IOException {
         assertThat(put("--ca", "ca.pem").exitCode()).isZero();
         assertThat(caller).startsWith("ADMIN ");

@@ -189,6 +189,7 @@ class DevFoldersTest {
     }
 
     @Test
+    @Tag("full")
     void takenPortsAreReplacedInAllFilesOfTheCluster() throws IOException {
         nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "2");
@@ -324,6 +325,7 @@ class DevFoldersTest {
     /** A copy of the folder has no data of its own then: only one of the two may use it, under the id that it has. */
     @ParameterizedTest
     @ValueSource(strings = {"link", "  dir: %s", "  dir: \"%s\" # the large one", "  { map: 1GiB, dir: %s }"})
+    @Tag("full")
     void dataOutsideTheFolderStaysWithItsCluster(String how) throws IOException {
         nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "2");
@@ -352,6 +354,7 @@ class DevFoldersTest {
     }
 
     @Test
+    @Tag("full")
     void configurationThatAnEditorSavedInUtf16IsNamed() throws IOException {
         nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "1");

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,6 +226,7 @@ class FailuresTest {
         "mput novalue",
         "dev up --nodes 0",
     })
+    @Tag("full")
     void mistakesOnTheCommandLineExitWithTwoAndTouchNothing(String line) {
         Run run = kvctl(line.split(" "));
         assertThat(run.exitCode()).isEqualTo(2);
@@ -235,6 +237,7 @@ class FailuresTest {
 
     @ParameterizedTest
     @CsvSource({"get -k", "put -k v", "mget a -x", "mput -a=1"})
+    @Tag("full")
     void argumentsThatBeginWithADashAreToldTheirPlace(String line) {
         Run run = kvctl(line.split(" "));
         assertThat(run.exitCode()).isEqualTo(2);
@@ -266,6 +269,7 @@ class FailuresTest {
     }
 
     @Test
+    @Tag("full")
     void completionAndVersionNeedNoCluster() {
         assertThat(kvctl("completion", "bash").out()).contains("complete -F", "kvctl");
         assertThat(kvctl("completion", "zsh").out()).startsWith("autoload");

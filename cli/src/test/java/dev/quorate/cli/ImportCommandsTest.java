@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ final class ImportCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void theLaterRowWinsAlthoughWritesAreRepeated() {
         StringBuilder rows = new StringBuilder("key,value\n");
         for (int row = 0; row < 4500; row++) {

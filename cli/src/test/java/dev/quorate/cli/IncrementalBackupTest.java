@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void anInterruptedIncrementAndItsInterruptedRestoreContinue() {
         source.feed.failAt(2);
         assertThat(create("tue --since mon --part-bytes 1").exitCode()).isEqualTo(5);
@@ -95,6 +97,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void aRestoreWithoutItsJournalRepeatsTheWholeChain() {
         create("tue --since mon");
         restore("mon tue");
@@ -103,6 +106,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void aCursorThatExpiresHalfwayGivesAFullCopyOnWhichTheChainGoesOn() {
         source.store("carts", "a", "scanned");
         source.feed.expireAt(2);
@@ -115,6 +119,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void aBucketThatWasCreatedAgainHasNoneOfItsFormerKeys() {
         source.buckets.put(
                 "carts", source.buckets.get("carts").toBuilder().setId(9).build());
@@ -125,6 +130,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void aMissingNodeStopsAnIncrementUnlessThatIsAllowed() {
         source.feed.missingNodes.add("n3");
         Run refused = create("tue --since mon");
@@ -136,6 +142,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void aReaderMakesIncrementsTooButNotOnTheBackupOfAnotherCluster() {
         source.denies = true;
         create("full");

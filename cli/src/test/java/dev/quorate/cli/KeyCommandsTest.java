@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -329,6 +330,7 @@ class KeyCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void moreThanACallMayHoldIsSplit() {
         List<String> keys = IntStream.range(0, 2500).mapToObj(i -> "k" + i).toList();
         List<String> put = new ArrayList<>(List.of("mput"));
@@ -352,6 +354,7 @@ class KeyCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void whatWasNotSentIsNotInDoubt() {
         List<String> put = new ArrayList<>(List.of("mput"));
         IntStream.range(0, 3000).forEach(i -> put.add("k" + i + "=v"));
@@ -373,6 +376,7 @@ class KeyCommandsTest {
         "FAILED_PRECONDITION, CLUSTER_MISMATCH, 6",
         "RESOURCE_EXHAUSTED, OVERLOADED, 5"
     })
+    @Tag("full")
     void callThatIsRefusedAsAWholeLeavesNoKeyInDoubt(Status.Code code, String reason, int exitCode) {
         List<String> put = new ArrayList<>(List.of("mput"));
         IntStream.range(0, 1500).forEach(i -> put.add("k" + i + "=v"));

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,7 @@ class LauncherArchivesTest extends LauncherChecks {
     }
 
     @Test
+    @Tag("full")
     void fromJava25OnAPackageMakesAotCachesInTheBackground() throws Exception {
         Path command = installedWithJava25();
         Path state = Path.of(folder + "/.cache/quorate" + command.getParent());

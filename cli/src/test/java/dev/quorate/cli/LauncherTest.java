@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +129,7 @@ class LauncherTest extends LauncherChecks {
         "KVNODE_OPTS, -Xms1g, MaxHeapSize=1073741824",
         "KVNODE_OPTS, -XX:MaxRAM=1g -XX:MaxRAMPercentage=50, MaxHeapSize=536870912"
     })
+    @Tag("full")
     void ownOptionsReplaceTheDefaults(String variable, String options, String inEffect) throws Exception {
         Result result = launcher(
                 ROOT,

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class PrefixesTest {
                 "user add shop --read orders/PREFIX",
                 "user add shop --write */PREFIX"
             })
+    @Tag("full")
     void onlyAPrefixWithoutTheSeparatorGetsAWarning(String line) {
         for (String prefix : List.of("t1", "t1/", "t1/a")) {
             Run run = kvctl(line.replace("PREFIX", prefix));
@@ -149,6 +151,7 @@ class PrefixesTest {
 
     @ParameterizedTest
     @CsvSource({"t1/a, t1%2Fa/", "50%, 50%25/", "t, t/"})
+    @Tag("full")
     void aPartitionIsEscapedAsByTheHandles(String name, String prefix) {
         kvctl("bucket create live --separator /");
         List.of("1", "2").forEach(sortKey -> node.store("orders", prefix + sortKey, "v"));

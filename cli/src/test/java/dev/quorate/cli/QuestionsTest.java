@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +93,7 @@ class QuestionsTest {
             cluster commit             | 0 | The ring gets 3 replicas. Bucket carts gets N=3.
             repair accept-loss n1      | 2 | n1 may have lost the only copy of 2 damaged records.
             """)
+    @Tag("full")
     void onlyAPersonIsAsked(String command, int exitCodeOfScripts, String consequence) {
         Run declined = typing("n", command);
         assertThat(declined.exitCode()).as(declined.err()).isEqualTo(6);

@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +146,7 @@ class SnapshotPlanTest {
                 "n1=old-n2",
                 "n1=x --node n1=y"
             })
+    @Tag("full")
     void refusesAnUnusableAddress(String option) {
         refusal("parts --same-addresses --node " + option, 2);
     }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ class ControllerLawTest {
     private static final Timing USUAL = new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
     @Test
+    @Tag("full")
     void noMachineWithDataIsReleasedAndTheClusterSettlesAtWhatIsWanted() {
         long first = Long.getLong("seed", 0);
         double factor = Double.parseDouble(System.getProperty("seeds.factor", "1"));

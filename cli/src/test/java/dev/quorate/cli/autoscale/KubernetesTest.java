@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -108,6 +109,7 @@ class KubernetesTest {
     }
 
     @Test
+    @Tag("full")
     void aDeadPodGetsASuccessorWhichGoesWhenThatPodIsBack() throws Exception {
         ModelCluster.Node dead = cluster.nodes.get(1);
         dead.died = cluster.now;
@@ -190,6 +192,7 @@ class KubernetesTest {
     }
 
     @Test
+    @Tag("full")
     void anAnswerThatStallsAfterItsHeadersEndsAtTheTimeLimit() {
         server.slow = true;
 

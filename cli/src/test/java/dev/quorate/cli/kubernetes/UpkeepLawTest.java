@@ -26,6 +26,7 @@ class UpkeepLawTest {
     }
 
     @Test
+    @Tag("full")
     void itDoesNoHarmUnderFaultsAndStaleAnswersAndFinishesAfterThem() {
         Seeds.forEachSeed(SEEDS, UpkeepLawTest::stormAndHeal);
     }

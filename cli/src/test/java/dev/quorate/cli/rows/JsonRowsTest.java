@@ -3,6 +3,7 @@ package dev.quorate.cli.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class JsonRowsTest {
@@ -99,6 +100,7 @@ final class JsonRowsTest {
     }
 
     @Test
+    @Tag("full")
     void aBadRowIsNamedAndTheNextIsRead() throws Exception {
         String[][] cases = {
             {"}", "no field 'value'"},

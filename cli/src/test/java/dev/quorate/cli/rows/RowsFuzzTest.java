@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random rows come back unchanged, and damaged input ends in rows or messages, never in another exception. */
@@ -150,6 +151,7 @@ final class RowsFuzzTest {
     }
 
     @Test
+    @Tag("full")
     void gzipThatIsCutAnywhereFailsAndGivesNoHalfRow() throws Exception {
         byte[] first = Reading.gzip("key,value\na," + "x".repeat(TableHeader.SEARCHED_CHARS) + "\n");
         byte[] second = Reading.gzip("b,whole\n");

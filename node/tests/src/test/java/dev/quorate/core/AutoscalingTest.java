@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** From the operations of clients, through gossip, to the decision of each node. */
@@ -38,6 +39,7 @@ final class AutoscalingTest {
     }
 
     @Test
+    @Tag("full")
     void countsEachReplicaOfReadsAndWritesAndAllNodesSayTheSame() {
         turnOn(60);
         // A second: 10 writes of 5 units on 3 replicas, and 10 reads of 1.3 units on 2.
@@ -53,6 +55,7 @@ final class AutoscalingTest {
     }
 
     @Test
+    @Tag("full")
     void hintsAreNoDemandAndHoldLeavesLikeANodeThatIsDown() {
         turnOn(1000);
         cluster.node(4).disconnect();

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ class DamagedBlocksTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void theAnswersAreRightWithEachStep(ErasureMistake mistake) {
         assertThat(problemAfterTraceOf(mistake)).isEmpty();
     }

@@ -17,6 +17,7 @@ import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ExpiryTest {
@@ -261,6 +262,7 @@ class ExpiryTest {
     }
 
     @Test
+    @Tag("full")
     void aTombstoneOutlivesTheValueOnAClockThatIsBehind() {
         LifecycleConfig usual = LifecycleConfig.DEFAULTS;
         LifecycleConfig noGrace = new LifecycleConfig(

@@ -15,6 +15,7 @@ import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.runtime.HybridClock;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -24,6 +25,7 @@ class FeedTracesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void thePromiseHoldsWithTheRule(FeedMistake mistake) {
         assertThat(holds(mistake, new FeedWorld())).as("with the rule").isTrue();
     }

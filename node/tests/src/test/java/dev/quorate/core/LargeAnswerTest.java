@@ -21,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients refuse answers above 4 MiB by default, so writes must not make siblings unreadable. */
@@ -61,6 +62,7 @@ class LargeAnswerTest {
 
     /** No message between nodes can carry all siblings either. */
     @Test
+    @Tag("full")
     void aNodeThatDoesNotOwnTheKeyReadsThemInPartsToo() {
         writeOnBothSides(VALUE);
         resolveInParts(outsider(), owners.get(0), VALUE);
@@ -87,6 +89,7 @@ class LargeAnswerTest {
      * that still has the replaced ones would show them beside the client's next write.
      */
     @Test
+    @Tag("full")
     void replicasAreRepairedBeforeAnAnswerInParts() {
         writeOnBothSides(VALUE);
         Bytes context = read(owners.get(0)).contextToken();

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ class LinearizableTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("full")
     void eachOfAThousandRacesHasOneWinnerAndSevenRefusals(boolean rivals) {
         takeRealisticTimes();
         if (rivals) {
@@ -75,6 +77,7 @@ class LinearizableTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5})
+    @Tag("full")
     void sixtyFourClientsIncrementOneKeyOverTwoThousandTimesASecond(int owners) {
         world = new ConsensusWorld(owners);
         takeRealisticTimes();
@@ -329,6 +332,7 @@ class LinearizableTest {
     }
 
     @Test
+    @Tag("full")
     void aScanReadsSingleKeysOnlyWhileAnOwnerIsAway() {
         Map<String, Long> versions = new TreeMap<>();
         for (int key = 0; key < 200; key++) {

@@ -15,6 +15,7 @@ import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keys that cannot be collected pile up beyond what one walk can pass. A walk lasts three seconds here, in which it meets about sixty keys. */
@@ -44,6 +45,7 @@ class LongWalkTest {
     }
 
     @Test
+    @Tag("full")
     void keysThatAMemberObjectsToDoNotHoldUpYoungerOnes() {
         world = new LifecycleWorld("careless", times(Duration.ofHours(1)), LifecycleWorld.bucket("careless", 3, 3, 0));
         for (String key : keysOfTheFirstOwner(3)) {

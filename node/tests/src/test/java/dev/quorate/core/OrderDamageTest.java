@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -202,6 +203,7 @@ class OrderDamageTest {
     }
 
     @Test
+    @Tag("full")
     void theSoundRecordsBesideADamagedBlockGetTheirEntriesAfterItsErasure() {
         GroupWorld world = filled(new GroupWorld());
         world.a.storage.damageBlock(HashRange.of(world.hash("chat/2")));

@@ -11,11 +11,13 @@ import dev.quorate.core.ring.SlotAllocator;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With whom a node compares itself in a cluster that is larger than its group. */
 class PeerGroupTest {
     @Test
+    @Tag("full")
     void aNodeWhoseNeighboursFallSilentComparesItselfWithOthers() {
         ManualCluster cluster = settled(new ManualCluster(10, 3, BlindWrites.OVERWRITE_SEEN));
 
@@ -53,6 +55,7 @@ class PeerGroupTest {
     }
 
     @Test
+    @Tag("full")
     void aLastingDetourToOtherDatacentersBecomesTheirDistance() {
         ManualCluster cluster = settled(inDatacenters("a", "b", "c"));
 

@@ -38,6 +38,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -241,6 +242,7 @@ class QueryTest {
     }
 
     @Test
+    @Tag("full")
     void aRunOfTombstonesGivesEmptyPagesThatAdvance() {
         world = new QueryWorld();
         world.bury(keys(1, 10_500));

@@ -16,6 +16,7 @@ import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -30,6 +31,7 @@ class QueryTracesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void theClientGetsWhatItWasPromised(QueryMistake mistake) {
         Outcome outcome = outcomeOf(mistake);
 

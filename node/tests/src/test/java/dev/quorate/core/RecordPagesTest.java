@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -215,6 +216,7 @@ class RecordPagesTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0", "1, 100", "3, 100"})
+    @Tag("full")
     void thePressureOfEitherNodeSlowsARefill(int busyNode, int leastMillis) {
         world = new FilledCluster(Feature.LATEST_LEVEL, 1, 6000);
         world.fill(key -> false);
@@ -242,6 +244,7 @@ class RecordPagesTest {
 
     @ParameterizedTest
     @CsvSource({"1, 3, 1", "1, 3, 3", "3, 1, 1", "3, 1, 3"})
+    @Tag("full")
     void pagesAreShortIfEitherNodeHasClients(int leader, int peer, int withClients) {
         world.fill(key -> true);
         watch();

@@ -11,6 +11,7 @@ import dev.quorate.core.storage.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients delete all the time, while one node after the other stops for 45 seconds, every three minutes. The times of collection are the usual ones, and a
  * second of the test stands for 15.
  */
+@Tag("full")
 class RollingRestartCollectionTest {
     private static final int TICKS_PER_MINUTE = 4;
     private static final int KEYS_PER_TICK = 4;

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +99,7 @@ class ScanSpeedTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 500})
+    @Tag("full")
     void isNotDelayedAloneOrBesideALightClientEvenDuringAFlush(int perSecond) {
         start(3, 2_500, "v");
         beside(perSecond);
@@ -108,6 +110,7 @@ class ScanSpeedTest {
     }
 
     @Test
+    @Tag("full")
     void goesAtItsMinimumRateBesideManyClientsAndWaitsForTheirFlushes() {
         start(3, 2_500, "v");
         beside(MANY_READS_PER_SECOND);
@@ -147,6 +150,7 @@ class ScanSpeedTest {
     }
 
     @Test
+    @Tag("full")
     void readsLargeValuesLessThanTwiceThoughItAsksForManySlots() {
         start(10, 500, "v".repeat(9_000));
 

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -119,6 +120,7 @@ class ScanTest {
     }
 
     @Test
+    @Tag("full")
     void isSlowWhileQueuesAreHalfFullUnlessThatLastsOrTimeIsShort() {
         fill("", "k", 600);
         assertThat(millisOfAPage(null)).isLessThan(100);
@@ -159,6 +161,7 @@ class ScanTest {
     }
 
     @Test
+    @Tag("full")
     void manyScansAreAnsweredWhileQueuesAreHalfFull() {
         fill("", "k", 600);
         millisOfAPage(null);
@@ -250,6 +253,7 @@ class ScanTest {
     }
 
     @Test
+    @Tag("full")
     void endsThoughTheQueuesOfTheOwnersStayFull() {
         List<String> keys = fill("", "k", 600);
         cluster.nodes().forEach(node -> node.storage.load = 100);

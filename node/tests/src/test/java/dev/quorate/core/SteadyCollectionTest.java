@@ -16,6 +16,7 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,7 @@ class SteadyCollectionTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void theBacklogStopsGrowing(BucketType type) {
         begin(type, 2);
         for (int round = 0; round < 5; round++) {

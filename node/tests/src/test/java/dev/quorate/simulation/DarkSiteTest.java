@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +53,7 @@ class DarkSiteTest {
     /** The outage begins before a run, or at some step of it. With one member of west down, the link stays open. */
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "true, 3000", "false, 3500"})
+    @Tag("full")
     void keysThatNoLinkCarriesAreCollected(boolean wholeSite, int afterMillis) {
         link();
         create(west, SHARED);
@@ -108,6 +110,7 @@ class DarkSiteTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("full")
     void aBucketThatWasOnceCarriedWaitsForTheLink(boolean createdLocal) {
         assertThat(valuesAfterALocalDelete(createdLocal)).isZero();
     }

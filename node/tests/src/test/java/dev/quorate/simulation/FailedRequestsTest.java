@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,7 @@ class FailedRequestsTest {
     /** A client that follows no shares may stay at the first node, so that has the fault too. */
     @ParameterizedTest
     @CsvSource({"STALLED_DISK, 1", "STALLED_DISK, 2", "SLOW_SYNCS, 1", "SLOW_LINKS, 1", "SHORT_PAUSES, 2"})
+    @Tag("full")
     void aLimpingNodeFailsNoRequestInAnyTypeOfBucket(Fault.Kind kind, int node) {
         EveryKindOfWrite writes = new EveryKindOfWrite(operated);
         cluster.inflict(new Fault(0, kind, 0, 600 * SECOND, node, node, 0, ABOUT_100_MS, 0));

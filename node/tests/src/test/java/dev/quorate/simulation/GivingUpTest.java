@@ -266,6 +266,7 @@ class GivingUpTest extends UnattendedCluster {
     }
 
     @Test
+    @Tag("full")
     void aLimitSlowsAReplacement() {
         found(4);
         IntStream.range(0, 300).forEach(key -> write("key" + key, "value".repeat(200), null));

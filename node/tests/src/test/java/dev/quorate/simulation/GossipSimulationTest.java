@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gossip in rings of some size. {@code kvctl sim gossip} makes the long and large runs. */
@@ -13,6 +14,7 @@ class GossipSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aHundredNodesKnowEachOtherWithinAFewRounds() {
         GossipSimulation.Report report = run(1, 100, 0, 60);
         assertThat(report.falseDowns()).isZero();

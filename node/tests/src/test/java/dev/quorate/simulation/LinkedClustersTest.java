@@ -86,6 +86,7 @@ class LinkedClustersTest {
     }
 
     @Test
+    @Tag("full")
     void anOutageCostsEachChangedKeyOnceWhicheverOwnersWroteIt() {
         linked(LinkConfig.DEFAULTS);
         cut();
@@ -143,6 +144,7 @@ class LinkedClustersTest {
     }
 
     @Test
+    @Tag("full")
     void theRateIsNamedOnceItKeepsALinkAMinuteBehind() {
         linked(LinkConfig.DEFAULTS.withBytesPerSecond(1000));
         Shard sender = east.serving().get(0).core().shards().get(0);
@@ -176,6 +178,7 @@ class LinkedClustersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("full")
     void aNodeThatIsCutOffFromItsOwnClusterIsAvoided(int machine) {
         linked(LinkConfig.DEFAULTS);
         west.healAllBut(List.of(machine), false);

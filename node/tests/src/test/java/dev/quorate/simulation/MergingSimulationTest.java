@@ -8,6 +8,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class MergingSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"LATEST, 30", "SET, 300"})
+    @Tag("full")
     void linkedClustersConvergeThroughRestartsAndPartitions(BucketType type, int allRestarts) {
         int restarts = Math.max(30, Seeds.rounds(allRestarts));
         RunReport report = Simulation.run(TypePlans.restarts(1, type, restarts), new Subject());

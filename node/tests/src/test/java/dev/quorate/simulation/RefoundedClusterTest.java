@@ -15,6 +15,7 @@ import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** East is lost, and is founded again with its former id and number, so its ring begins again (rules.md N7). */
@@ -29,6 +30,7 @@ class RefoundedClusterTest {
     private OperatedCluster west;
 
     @Test
+    @Tag("full")
     void anIncrementBelowTheFormerCutCounts() {
         foundBoth();
         incrementUntilFolded(1);
@@ -55,6 +57,7 @@ class RefoundedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void theSumsOfBothFoundingsCount() {
         foundBoth();
         incrementUntilFolded(1);

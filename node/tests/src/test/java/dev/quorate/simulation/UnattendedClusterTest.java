@@ -160,6 +160,7 @@ class UnattendedClusterTest extends UnattendedCluster {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatWasGivenUpBringsNoDeletedValueBackThroughALink() {
         found(List.of(spec(1, 4, List.of()), spec(2, 1, List.of())));
         write("deleted", "old", null);
@@ -190,6 +191,7 @@ class UnattendedClusterTest extends UnattendedCluster {
     }
 
     @Test
+    @Tag("full")
     void aClusterThatReturnsNodeByNodeGivesUpNoNode() {
         found(5);
         inflict(Fault.Kind.CROWDED_DISKS, 1, 1000);
@@ -209,6 +211,7 @@ class UnattendedClusterTest extends UnattendedCluster {
     }
 
     @Test
+    @Tag("full")
     void aClusterThatHasLostAZoneGivesUpNoNode() {
         found(6, List.of(0, 1, 2, 0, 1, 2));
         inflict(Fault.Kind.CROWDED_DISKS, 1, 1000);

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class AddressesTest {
     Path folder;
 
     @Test
+    @Tag("full")
     void aClusterWithUnusableAddressesStillServes() throws Exception {
         List<Integer> ports = freePorts(6);
         List<NodeEntry> entries = new ArrayList<>();
@@ -86,6 +88,7 @@ class AddressesTest {
     }
 
     @Test
+    @Tag("full")
     void aFoundingNodeThatMovesEditsItsOwnFileOnly() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "")) {
             moves(nodes, 2, 1, 3);
@@ -93,6 +96,7 @@ class AddressesTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatJoinedMoves() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 2, "joinToken: " + TOKEN + "\n")) {
             nodes.startJoining(3, TOKEN);

@@ -30,6 +30,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class CertificateRenewalTest {
     }
 
     @Test
+    @Tag("full")
     void noWriteFailsAndNoConnectionIsLostWhenTheFormerCertificateOfANodeEnds() throws Exception {
         start(2);
         CompletableFuture<Status> witness = watch(showingBrief(nodes.node(1).peerAddress()));

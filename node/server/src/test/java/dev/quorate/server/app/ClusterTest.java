@@ -31,6 +31,7 @@ import io.grpc.protobuf.StatusProto;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeWithAnOlderIdentityTakesABootBeyondWhatTheOthersKnow() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "")) {
             Path identity = folder.resolve("n3/data/identity");
@@ -173,6 +175,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
     void nodesWithDifferentFirstRingsRefuseEachOther() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 2, "")) {
             awaitReachable(nodes, 1, 2);

@@ -112,6 +112,7 @@ class CollectingNodesTest {
     }
 
     @Test
+    @Tag("full")
     void expiredValuesLeaveTheDiskOnceTheyAreCollected() throws Exception {
         nodes = LocalNodes.start(folder, 1, "", LocalNodes.TIMING.with(QUICK));
         assertThatThrownBy(this::compact).hasMessageContainingAll("needs level 7", "kvctl cluster upgrade");
@@ -191,6 +192,7 @@ class CollectingNodesTest {
 
     /** A backup copies one node after the other, and all its copies have to be accepted together. */
     @Test
+    @Tag("full")
     void theFloorStaysWhileTheRingIsPaused() throws Exception {
         LifecycleConfig restlessFloor = new LifecycleConfig(
                 QUICK.ripening(),

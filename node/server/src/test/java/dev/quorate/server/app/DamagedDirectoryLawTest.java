@@ -22,6 +22,7 @@ class DamagedDirectoryLawTest {
 
     /** One seed damages each file in one way, and three seeds in all. */
     @Test
+    @Tag("full")
     void theOnlyNodeLosesNothingWithoutAReportLaw() {
         forEachSeed(3 * SEEDS, seed -> run(1, seed));
     }

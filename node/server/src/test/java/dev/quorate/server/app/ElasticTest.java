@@ -166,6 +166,7 @@ class ElasticTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeJoinsWithSeedsAndATokenGetsItsShareAndLeavesAgain() throws Exception {
         String yaml = "joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n";
         try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 3, yaml, LocalNodes.AWAITING_PEERS)) {

@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -110,6 +111,7 @@ class GroupMonitoringTest extends SingleNodeFixture {
 
     @Test
     @Order(2)
+    @Tag("full")
     void theLargestGroupIsFoundAmongOthersOfItsLeaf() {
         List<String> neighbours = IntStream.range(0, Integer.MAX_VALUE)
                 .mapToObj(number -> number + "/")

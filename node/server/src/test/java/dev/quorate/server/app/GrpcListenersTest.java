@@ -285,6 +285,7 @@ class GrpcListenersTest {
 
     /** As a host that vanished: it took the connection, and will never close it. What is owed to it would be missed by the other peers. */
     @Test
+    @Tag("full")
     void theConnectionOfASilentPeerIsClosed(@TempDir Path folder) throws Exception {
         server = new GrpcListeners(settings(folder, ""), TestContext.of(loop, metrics), (port, open) -> {})
                 .peers(8 << 20, List.of(), Duration.ofMillis(50));

@@ -37,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -58,6 +59,7 @@ class LargeAnswersTest {
     private final Set<Status.Code> failures = ConcurrentHashMap.newKeySet();
 
     @Test
+    @Tag("full")
     void someLargeReadsAreRefusedAndSmallOnesAreServed(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "limits: {operationBytes: 16MiB}\n")) {
             KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(1);

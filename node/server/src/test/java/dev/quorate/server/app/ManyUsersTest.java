@@ -11,11 +11,13 @@ import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ManyUsersTest {
     @Test
+    @Tag("full")
     void usersOfTheLargestSizeSurviveARestartAndReachANodeThatJoins(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 1, "joinToken: a-token-of-this-test\n")) {
             ClusterServiceGrpc.newBlockingStub(nodes.admin(1))

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -149,6 +150,7 @@ class MonitoringTest {
 
     @Test
     @Order(4)
+    @Tag("full")
     void slowOperationsLeaveAtMostTenLinesASecond() {
         try (CapturedLog log = new CapturedLog(SlowRequests.class, nodes::ownCurrentThread)) {
             long beganNanos = System.nanoTime();

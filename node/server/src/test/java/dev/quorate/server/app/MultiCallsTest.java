@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class MultiCallsTest {
     private @Nullable ManagedChannel narrow;
 
     @Test
+    @Tag("full")
     void unreadAnswersAreLimitedInBytesAndTime(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 1, BOUNDS)) {
             KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(1);

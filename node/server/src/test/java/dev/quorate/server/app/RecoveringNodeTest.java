@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ class RecoveringNodeTest {
 
     /** Two nodes have one voter. It gets its slots back from the other node, but not its votes. */
     @Test
+    @Tag("full")
     void aVoterWhoseVotesAreLostForGoodIsReadyAndNamesTheCure(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 2, "metrics: {listen: '127.0.0.1:0'}\n")) {
             awaitReady(nodes, 1);

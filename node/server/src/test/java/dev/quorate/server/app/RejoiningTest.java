@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class RejoiningTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatReachesNoPeerAtItsStartJoinsAsANewOneWhenAPeerRefusesIt() throws Exception {
         nodes.stop(1);
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n2");

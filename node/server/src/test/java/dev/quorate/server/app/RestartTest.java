@@ -30,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("full")
     void writesAcknowledgedDuringTheStopSurviveIt() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 1, "")) {
             ConcurrentSkipListSet<Integer> acknowledged = new ConcurrentSkipListSet<>();

@@ -43,6 +43,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ class SeveralLoopsTest {
     }
 
     @Test
+    @Tag("full")
     void peersWithEqualLoopsPassNothingOnAndUnequalOnesWorkToo() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 2, "replicas: 2\nloops: 4\n")) {
             awaitStreams(nodes, 4, 4);
@@ -121,6 +123,7 @@ class SeveralLoopsTest {
     }
 
     @Test
+    @Tag("full")
     void whileALoopHangsProbesGetNoAnswerAndFewConnectionsWaitForIt() throws Exception {
         CountDownLatch hangs = new CountDownLatch(1);
         CompletableFuture<Void> goOn = new CompletableFuture<>();

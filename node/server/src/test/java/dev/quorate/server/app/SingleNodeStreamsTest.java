@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls of many operations: MultiGet, MultiWrite and Pipeline. */
@@ -119,6 +120,7 @@ class SingleNodeStreamsTest extends SingleNodeFixture {
     }
 
     @Test
+    @Tag("full")
     void aPipelineGetsLargeAnswersOneAfterAnother() throws Exception {
         ByteString nothing = kv.get(
                         get("large").toBuilder().setBucket("side-by-side").build())

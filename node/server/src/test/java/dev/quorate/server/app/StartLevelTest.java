@@ -4,6 +4,7 @@ import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ class StartLevelTest {
     private static final String TOKEN = "a-token-of-this-test";
 
     @Test
+    @Tag("full")
     void foundersRaiseTheLevelAndAJoiningNodeUsesRunsFromTheStart(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 2, "replicas: 2\njoinToken: " + TOKEN + "\n")) {
             assertThat(nodes.metric(1, "quorate_ring_levels_behind")).isPositive();

@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class TlsLinkTest {
     }
 
     @Test
+    @Tag("full")
     void aLinkInPlaintextChangesToTlsWhenBothSidesHaveTheOthersAuthority() {
         link(east, west, "");
         link(west, east, "");
@@ -81,6 +83,7 @@ class TlsLinkTest {
     }
 
     @Test
+    @Tag("full")
     void theAuthorityOfALinkAdmitsThatLinkAndNothingElse() throws Exception {
         secure(east.admin);
         secure(west.admin);
@@ -127,6 +130,7 @@ class TlsLinkTest {
     }
 
     @Test
+    @Tag("full")
     void thePageNamesABucketUntilBothClustersHaveIt() {
         link(east, west, "");
         link(west, east, "");

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -73,6 +74,7 @@ class WarmUpTest {
     }
 
     @Test
+    @Tag("full")
     void canEndBeforeItsClusterIsFounded() throws Exception {
         WarmUp warmUp = new WarmUp(folder, LONG, metrics);
 
@@ -113,6 +115,7 @@ class WarmUpTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeWarmsUpOnlyWhenItReturnsToABusyCluster() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "loops: 2\nwarmUp: 3s\n")) {
             assertThat(nodes.metric(3, "quorate_warm_up_seconds")).isZero();

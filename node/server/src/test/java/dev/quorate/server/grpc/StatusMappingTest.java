@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -212,6 +213,7 @@ class StatusMappingTest {
 
     /** Clients take 8 KiB of headers, however long the names in a request are, and however large the cluster is: a longer status would not arrive. */
     @Test
+    @Tag("full")
     void everyStatusFitsIntoHeadersAndHasAValidRetryTime() throws Exception {
         String buckets = IntStream.range(0, 120)
                 .mapToObj(i -> "a-bucket-with-a-long-name-" + i)

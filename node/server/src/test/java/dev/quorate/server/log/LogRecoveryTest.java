@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What recovery makes of good, torn and damaged logs. Damage that was synced stops the start; what was never promised does not. */
@@ -45,6 +46,7 @@ class LogRecoveryTest {
 
     /** The writer's memory grows for it, and shrinks. */
     @Test
+    @Tag("full")
     void aLargeGroupBetweenSmallOnesIsKept() throws IOException {
         areKept(32 << 20, 10, 5_000, 9 << 20, 10, 5_000);
     }

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MetricsListenerTest {
@@ -80,6 +81,7 @@ class MetricsListenerTest {
     }
 
     @Test
+    @Tag("full")
     void requestsOfScrapersThatGaveUpDoNotPileUp() throws Exception {
         CompletableFuture<HttpAnswer> page = new CompletableFuture<>();
         Semaphore asked = new Semaphore(0);

@@ -9,6 +9,7 @@ import dev.quorate.core.Fuzzing;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ class PemFuzzTest {
     /** The content of a block, whose damage the text would mostly turn into invalid base64. */
     @ParameterizedTest
     @ValueSource(strings = {"CERTIFICATE", "PRIVATE KEY"})
+    @Tag("full")
     void theContent(String label) throws Exception {
         Pem valid = Pem.parse("ca.pem", file);
         byte[] content = label.equals("CERTIFICATE")

@@ -4,6 +4,7 @@ import dev.quorate.core.Fuzzing;
 import dev.quorate.core.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compressed values come from peers and disks, dictionaries from files and from the node that admits a new one. */
@@ -30,6 +31,7 @@ class ZstdFuzzTest {
     }
 
     @Test
+    @Tag("full")
     void dictionaries() throws Exception {
         List<byte[]> samples = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {

@@ -42,6 +42,7 @@ final class TrafficSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void followsAWeekOfWavesWithDeathsAndRefusedMachines() {
         Outcome outcome = run("week", Seeds.rounds(7), TrafficSimulationTest::wave, week -> {
             week.refused = 0.2;
@@ -129,6 +130,7 @@ final class TrafficSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void aHotKeyAddsNoMoreThanItsWork() {
         assertThat(run("hot key", 1, second -> 5, week -> week.hotKey = 0.3).mostNodes())
                 .isLessThanOrEqualTo(15);

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plans that are made while members are down. */
@@ -196,6 +197,7 @@ final class DownNodesTest {
 
     /** Whatever is staged and under way, an accepted replacement finds the two other owners of each slot running. */
     @Test
+    @Tag("full")
     void everyPlanCompletesAndNoSafeReplacementReliesOnAnOwnerThatIsDown() {
         // A tenth of 60 seeds still has each number of nodes.
         forEachSeed(runsAllSeeds() ? 200 : 60, seed -> {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ class KeptSpreadTest {
         "4, 1a", "4, 1a 1b 1c", "4, 1a 2a 3a", "4, 1a 2a 3a 1b 2b 3b", "4, 1a 2a 1b 2a",
         "5, 1a 1b 1c", "5, 1a 1b 1c 1d", "5, 1a 2a 1b 2b", "6, 1a 1b 1c 1d"
     })
+    @Tag("full")
     void aClusterGrowsAndShrinksAndNoSlotLosesARackOrADatacenter(int replicas, String turns) {
         found(replicas, replicas, turns);
         for (int number = replicas + 1; number <= MOST_NODES; number++) {

@@ -16,6 +16,7 @@ import dev.quorate.core.ring.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PlannerLawTest {
@@ -29,6 +30,7 @@ class PlannerLawTest {
     }
 
     @Test
+    @Tag("full")
     void joinsAndLeavesMoveHardlyMoreThanTheyMust() {
         double[] sum = new double[1];
         int[] plans = new int[1];

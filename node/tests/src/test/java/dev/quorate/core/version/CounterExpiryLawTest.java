@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -139,6 +140,7 @@ class CounterExpiryLawTest {
     }
 
     @Test
+    @Tag("full")
     void resetsWithChangingTtlsKeepACounterSmall() {
         Random random = new Random(1);
         assertThat(sharesAfterResets(minute -> minute % 2 == 0 ? 30 * DAY : 10)).isLessThan(12);

@@ -15,6 +15,7 @@ import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -41,6 +42,7 @@ class CollectionCostTest {
     private long bytes;
 
     @Test
+    @Tag("full")
     void aKeyCostsManyNodesAtMostThreeTimesWhatItCostsThree() {
         Cost few = costAt(3);
         Cost many = costAt(NODES);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ class HostilePeerFuzzTest {
     private static final int MESSAGES = 60;
 
     @Test
+    @Tag("full")
     void noTaskOfTheLoopThrowsForWhatAPeerSays() {
         Seeds.forEachSeed(60, HostilePeerFuzzTest::talk);
     }

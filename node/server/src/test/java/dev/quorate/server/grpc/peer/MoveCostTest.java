@@ -10,6 +10,7 @@ import dev.quorate.simulation.world.SimMessage;
 import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.function.ToIntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ class MoveCostTest {
     private long bytes;
 
     @Test
+    @Tag("full")
     void aRefillFetchesEachRecordOnceInPages() {
         world.fill(key -> false);
         Cost cost = costOf("refill", 3, () -> {
@@ -55,6 +57,7 @@ class MoveCostTest {
     }
 
     @Test
+    @Tag("full")
     void aJoinCostsWhatARefillDoesAndComparesOnlyTheFirstPageOfASlot() {
         world.fill(key -> false);
         Cost cost = costOf("join", 4, world::moveAllFromThird);
@@ -80,6 +83,7 @@ class MoveCostTest {
     }
 
     @Test
+    @Tag("full")
     void aRepairSendsNoOutdatedRecord() {
         world.fill(key -> false);
         world.store(1, key -> key % 100 == 0, 1, 2);
@@ -98,6 +102,7 @@ class MoveCostTest {
     }
 
     @Test
+    @Tag("full")
     void aLargeGroupIsSentOnceAlthoughFourExchangesFindItMissing() {
         world = new FilledCluster(LEVEL, 1, 5000);
         world.fill(key -> true);

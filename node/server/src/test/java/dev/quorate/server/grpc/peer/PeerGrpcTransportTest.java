@@ -47,6 +47,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The calling end of a peer stream, against a peer that does as the test says. */
@@ -284,6 +285,7 @@ class PeerGrpcTransportTest {
     }
 
     @Test
+    @Tag("full")
     void aConnectionWithoutAGreetingEnds() throws Exception {
         try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             begin(mute.getLocalPort());

@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the store keeps, and what it lets go. */
 class ClusterShelfTest extends ShelfFixture {
     @Test
+    @Tag("full")
     void threeMonthsKeepEverySnapshotForItsTimeInAFewSeries() throws IOException {
         StoredPlace byHand = store("by-hand", null, 0, NODES);
         StoredPlace yearly = store("yearly", Duration.ofDays(365), 0, NODES);
@@ -135,6 +137,7 @@ class ClusterShelfTest extends ShelfFixture {
     }
 
     @Test
+    @Tag("full")
     void twoJobsAtOnceBothEndWhole() throws IOException {
         night(0);
         night(10);

@@ -231,6 +231,7 @@ class ConversionLawTest {
     }
 
     @Test
+    @Tag("full")
     void theFreePagesOfTheOldFileMakeRoomForTheRuns() {
         inWorld(1, 6000, world -> {
             assumeThat(world.punchesHoles()).as("the file system has holes").isTrue();

@@ -36,6 +36,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -110,6 +111,7 @@ class DamagedDataFileLawTest {
     }
 
     @Test
+    @Tag("full")
     void aStartRefusesTheFileOrLosesOnlyTheTablesThatItNamesLaw() {
         forEachSeed(SEEDS, seed -> {
             SplittableRandom random = new SplittableRandom(seed);

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
@@ -40,6 +41,7 @@ class SoundDataFileLawTest {
     }
 
     @Test
+    @Tag("full")
     void noSequenceOfTransactionsLooksDamagedLaw() {
         forEachSeed(2, seed -> {
             try {

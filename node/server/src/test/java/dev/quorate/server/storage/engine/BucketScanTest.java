@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,7 @@ class BucketScanTest {
 
     @ParameterizedTest
     @CsvSource({"1, LOOP, true", "2, POOL, true", "3, LOOP, true", "4, POOL, false"})
+    @Tag("full")
     void findsTheNewestRecordsOfItsBucketsWhileRunsAreFlushedAndMerged(int seed, ReadMode mode, boolean inRuns) {
         Random random = new Random(seed);
         List<Bytes> keys = new ArrayList<>(List.of(KeyHash.LOWEST.toBytes(), KeyHash.HIGHEST.toBytes()));

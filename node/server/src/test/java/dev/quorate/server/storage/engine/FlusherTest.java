@@ -21,6 +21,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Env;
@@ -119,6 +120,7 @@ class FlusherTest {
     }
 
     @Test
+    @Tag("full")
     void scatteredRoomOfDeletionsCanBeSetAside() throws IOException {
         LmdbTables tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         tables.recordStart(1);

@@ -45,6 +45,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -473,6 +474,7 @@ class LmdbStorageTest {
 
     /** Here the next names are taken; a disk with less room than a segment is the usual cause. */
     @Test
+    @Tag("full")
     void putsUseTheExistingSegmentsWhenNoOtherCanBeCreated() throws IOException, InterruptedException {
         LmdbStorage storage = open(withMap(64 * MIB));
         for (int number = 3; number < 300; number++) {
@@ -518,6 +520,7 @@ class LmdbStorageTest {
 
     /** A deletion leaves a small record, so pages empty but stay; a page that holds a third of a record's size is no use to large ones. */
     @Test
+    @Tag("full")
     void deletionsMakeRoomForPuts() throws IOException, InterruptedException {
         LmdbStorage storage = open(withMap(8 * MIB));
         record Round(int size, int deletedPart) {}

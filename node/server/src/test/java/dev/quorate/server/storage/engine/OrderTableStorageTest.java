@@ -46,6 +46,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The table order on a real disk: its flush ahead of the checkpoint, and damage that arises while the node runs. */
@@ -74,6 +75,7 @@ class OrderTableStorageTest {
     }
 
     @Test
+    @Tag("full")
     void aCrashAmongTheTransactionsOfAFlushLosesNoEntryAndRevivesNone() throws Exception {
         int keys = 3 * SpaceKeeper.TRANSACTION_ENTRIES;
         store(entries(IntStream.range(0, keys / 2)));

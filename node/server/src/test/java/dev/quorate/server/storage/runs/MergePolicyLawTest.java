@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The policy on sizes alone, which lets a test hold a terabyte. */
@@ -77,6 +78,7 @@ class MergePolicyLawTest {
     }
 
     @Test
+    @Tag("full")
     void theDataOf32768TablesIsWrittenAtMostTenTimesIntoAtMost2000FilesLaw() {
         forEachSeed(1, seed -> {
             Tree tree = new Tree(seed, 2 * TERABYTE, Long.MAX_VALUE).write(32_768 * TABLE_BYTES);

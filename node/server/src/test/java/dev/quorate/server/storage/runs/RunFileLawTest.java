@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,7 @@ class RunFileLawTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("full")
     void severalFiltersKnowAllKeysAndExcludeMostOthers(boolean oldest) {
         SplittableRandom random = new SplittableRandom(1);
         Map<Bytes, Bytes> entries = TestRuns.anyEntries(random, 2 * BloomFilter.MOST_KEYS + (oldest ? 0 : 1), 20);
@@ -101,6 +103,7 @@ class RunFileLawTest {
 
     @ParameterizedTest
     @ValueSource(ints = {150, 1100, 2100, 4100, 9100})
+    @Tag("full")
     void aFileIsAtMostASixthLargerThanItsEntries(int length) {
         Run run = write(TestRuns.anyEntries(new SplittableRandom(1), (5 << 20) / length, length), true);
 
@@ -109,6 +112,7 @@ class RunFileLawTest {
     }
 
     @Test
+    @Tag("full")
     void aRunMayOutgrowTheFirstMapOfItsWriter() {
         SplittableRandom random = new SplittableRandom(1);
         Bytes large = TestRuns.anyRecord(random, 7 << 20);

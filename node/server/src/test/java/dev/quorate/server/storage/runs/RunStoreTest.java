@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,7 @@ class RunStoreTest {
     }
 
     @Test
+    @Tag("full")
     void readersNeverSeeAnOlderValueWhileMergesRunAtAllDepths() throws Exception {
         try (TestRuns runs = new TestRuns(directory)) {
             List<Bytes> keys = List.copyOf(TestRuns.anyEntries(random, 400, 0).keySet());

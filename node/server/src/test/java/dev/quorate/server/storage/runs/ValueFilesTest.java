@@ -23,6 +23,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class ValueFilesTest {
     }
 
     @Test
+    @Tag("full")
     void aLoadWritesEachRecordOnceAndOverwritesLessThanTwice() throws IOException {
         for (int table = 0; table < 20; table++) {
             flushAndSettle(TestRuns.anyEntries(random, 50, LARGE));
@@ -169,6 +171,7 @@ class ValueFilesTest {
     }
 
     @Test
+    @Tag("full")
     void aTerabyteStaysWithinTheLimitOfFiles() {
         long tableBytes = 32 << 20;
         int tables = TestSize.of(4 * ValuePolicy.HURRIED_FILES, 32_768);

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ class CompactionsTest {
     }
 
     @Test
+    @Tag("full")
     void theGarbageOfOneDominantGroupIsFound() throws IOException {
         runs.flush(group(3 * KEYS), 100, 0);
         assertThat(liveShare()).isEqualTo(1);
@@ -72,6 +74,7 @@ class CompactionsTest {
     }
 
     @Test
+    @Tag("full")
     void theSpareCoversTheQuarterOfADominantGroup() throws IOException {
         runs.flush(group(3 * KEYS), 100, 0);
         runs.merge(RangeId.ROOT, true);
