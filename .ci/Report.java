@@ -9,14 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Sums up the last build, in the root of the checkout. {@code java .ci/Report.java TEST-*.xml} lists the failures, the slowest classes and the processor time
- * of each module. Its last line has the totals, and its exit code is 1 if a test failed or none passed. With {@code --totals}, the build itself prints only
- * that line, and {@code --times} prints only the seconds of each module.
+ * Sums up tests, in the root of the checkout. Its first argument chooses what it prints:
+ *
+ * <ul>
+ *   <li>{@code --run FOLDER SUITE...}: the failures, the slowest classes and the result of each suite that {@code .ci/run} has left in that folder, and the
+ *       suites that did not run. The last line has the totals, and the exit code is 1 unless each suite that ran has passed.
+ *   <li>{@code --suite FOLDER SUITE}: the result of one suite.
+ *   <li>{@code --totals}: the totals of the build that has started it.
+ *   <li>{@code --times}: the seconds of each module in the last build.
+ * </ul>
  */
 final class Report {
     private static final int SLOWEST = 30;
@@ -29,35 +36,109 @@ final class Report {
     private static final int LAST_LINES = 400;
 
     private final Map<String, Double> secondsByClass = new TreeMap<>();
+    private final Map<String, Long> processorSecondsByClass = new TreeMap<>();
     private final List<String> failed = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private final Map<String, List<String>> outputOfFailed = new TreeMap<>();
     private int passed;
 
     public static void main(String[] arguments) throws Exception {
-        if (List.of(arguments).equals(List.of("--times"))) {
-            Part.table(Part.ofLastBuild()).forEach(System.out::println);
-            return;
+        switch (arguments.length == 0 ? "" : arguments[0]) {
+            case "--times" -> Part.table(Part.ofLastBuild()).forEach(System.out::println);
+            case "--totals" -> {
+                Part.recordMaven();
+                Part all = Part.sum(Part.ofLastBuild().values());
+                printTotals(all.passed(), all.failed(), all.skipped());
+            }
+            case "--suite" -> System.out.println(new Report().addSuite(Path.of(arguments[1], arguments[2])));
+            case "--run" ->
+                System.exit(printRun(Path.of(arguments[1]), List.of(arguments).subList(2, arguments.length)) ? 0 : 1);
+            default -> {
+                System.err.println("The first argument must be --run, --suite, --totals or --times.");
+                System.exit(2);
+            }
         }
-        if (List.of(arguments).equals(List.of("--totals"))) {
-            Part.recordMaven();
-            Part all = Part.sum(Part.ofLastBuild().values());
-            printTotals(all.passed(), all.failed(), all.skipped());
-            return;
-        }
+    }
+
+    /** Returns whether each suite that ran has passed. */
+    private static boolean printRun(Path results, List<String> suites) throws Exception {
         Report report = new Report();
-        for (String file : arguments) {
-            report.add(DocumentBuilderFactory.newInstance()
-                    .newDocumentBuilder()
-                    .parse(Path.of(file).toFile())
-                    .getDocumentElement());
+        List<SuiteResult> ran = new ArrayList<>();
+        List<String> notRun = new ArrayList<>();
+        for (String suite : suites) {
+            if (Files.isDirectory(results.resolve(suite))) {
+                ran.add(report.addSuite(results.resolve(suite)));
+            } else {
+                notRun.add(suite);
+            }
         }
-        report.print();
-        System.exit(report.failed.isEmpty() && report.passed > 0 ? 0 : 1);
+        report.printDetails();
+        section("Suites", ran.stream().map(SuiteResult::toString).toList());
+        section("Suites that did not run, and are not counted", notRun);
+        printTotals(report.passed, report.failed.size(), report.skipped.size());
+        return !ran.isEmpty() && ran.stream().allMatch(SuiteResult::hasPassed);
+    }
+
+    /** @param isComplete whether each of its builds has succeeded, and no JVM has crashed */
+    private record SuiteResult(String name, boolean isComplete, long seconds, int passed, int failed, int skipped) {
+        boolean hasPassed() {
+            return isComplete && failed == 0 && passed > 0;
+        }
+
+        @Override
+        public String toString() {
+            return "suite %-20s %s in %2d min %02d s (tests: %d pass, %d fail, %d skip)%s"
+                    .formatted(
+                            name,
+                            hasPassed() ? "passed" : "FAILED",
+                            seconds / 60,
+                            seconds % 60,
+                            passed,
+                            failed,
+                            skipped,
+                            isComplete ? "" : "; see Maven's errors above, since tests may be missing");
+        }
+    }
+
+    /** The folder has the reports of the suite's builds, and a file with their exit code and seconds. */
+    private SuiteResult addSuite(Path folder) throws Exception {
+        int passedBefore = passed;
+        int failedBefore = failed.size();
+        int skippedBefore = skipped.size();
+        DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
+        for (Path file : filesIn(folder, "TEST-.*\\.xml")) {
+            add(parser.parse(file.toFile()).getDocumentElement());
+        }
+        for (Path file : filesIn(folder, ".*\\.seconds")) {
+            processorSecondsByClass.merge(
+                    shortened(file.getFileName().toString().replace(".seconds", "")),
+                    Long.valueOf(Files.readString(file)),
+                    Long::sum);
+        }
+        String[] outcome = Files.readString(folder.resolve("outcome")).strip().split(" ");
+        return new SuiteResult(
+                folder.getFileName().toString(),
+                outcome[0].equals("0"),
+                Long.parseLong(outcome[1]),
+                passed - passedBefore,
+                failed.size() - failedBefore,
+                skipped.size() - skippedBefore);
+    }
+
+    private static List<Path> filesIn(Path folder, String namePattern) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.getFileName().toString().matches(namePattern))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static String shortened(String className) {
+        return className.replace("dev.quorate.", "");
     }
 
     private void add(Element suite) {
-        String className = suite.getAttribute("name").replace("dev.quorate.", "");
+        String className = shortened(suite.getAttribute("name"));
         secondsByClass.merge(className, Double.valueOf(suite.getAttribute("time")), Double::sum);
         for (Element test : elements(suite, "testcase")) {
             String name = className + "#" + test.getAttribute("name");
@@ -108,21 +189,25 @@ final class Report {
         return lines;
     }
 
-    private void print() throws IOException {
+    private void printDetails() {
         outputOfFailed.entrySet().stream()
                 .limit(MOST_OUTPUTS)
                 .forEach(entry -> section("Output of " + entry.getKey(), entry.getValue()));
         section(
-                "Slowest classes",
+                "Slowest classes, with the processor time of integration tests and their child processes",
                 secondsByClass.entrySet().stream()
                         .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
                         .limit(SLOWEST)
-                        .map(entry -> "%5.0f s  %s".formatted(entry.getValue(), entry.getKey()))
+                        .map(entry -> "%5.0f s %7s  %s"
+                                .formatted(entry.getValue(), processorTimeOf(entry.getKey()), entry.getKey()))
                         .toList());
-        section("Seconds of each part, without the nodes that kvctl has detached", Part.table(Part.ofLastBuild()));
         section("Skipped tests (-Psoak runs those that lack a system property)", skipped);
         section("Failed tests", failed);
-        printTotals(passed, failed.size(), skipped.size());
+    }
+
+    private String processorTimeOf(String className) {
+        Long seconds = processorSecondsByClass.get(className);
+        return seconds == null ? "" : seconds + " s";
     }
 
     private static void printTotals(int passed, int failed, int skipped) {
@@ -157,17 +242,15 @@ final class Report {
 
         static Map<String, Part> ofLastBuild() throws IOException {
             Map<String, Part> parts = new TreeMap<>();
-            try (Stream<Path> files = Files.list(Files.createDirectories(FOLDER))) {
-                for (Path file : files.toList()) {
-                    String[] fields = Files.readString(file).split("\t");
-                    Part part = new Part(
-                            Integer.parseInt(fields[1]),
-                            Integer.parseInt(fields[2]),
-                            Integer.parseInt(fields[3]),
-                            Long.parseLong(fields[4]),
-                            Long.parseLong(fields[5]));
-                    parts.merge(fields[0], part, Part::beside);
-                }
+            for (Path file : filesIn(Files.createDirectories(FOLDER), ".*\\.tsv")) {
+                String[] fields = Files.readString(file).split("\t");
+                Part part = new Part(
+                        Integer.parseInt(fields[1]),
+                        Integer.parseInt(fields[2]),
+                        Integer.parseInt(fields[3]),
+                        Long.parseLong(fields[4]),
+                        Long.parseLong(fields[5]));
+                parts.merge(fields[0], part, Part::beside);
             }
             return parts;
         }

@@ -1,4 +1,4 @@
-# A run of CI takes an hour, so the minor updates of each ecosystem come as one pull request.
+# Each pull request runs every suite, so the minor updates of each ecosystem come as one pull request.
 version: 2
 updates:
   - package-ecosystem: maven

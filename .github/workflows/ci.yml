@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  # For a release.
+  workflow_call:
 
 permissions:
   contents: read
@@ -13,9 +15,28 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  full:
+  list:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 5
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - id: list
+        shell: bash
+        run: |
+          suites=$(.ci/run --list | jq --null-input --raw-input --compact-output '[inputs]')
+          echo "suites=$suites" >>"$GITHUB_OUTPUT"
+
+  suite:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.list.outputs.suites) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
     # The tests install Debian's packages, mount file systems and make network namespaces.
     container:
       image: debian:12
@@ -39,12 +60,16 @@ jobs:
             /root/.m2
             /root/.cache/quorate
             ~/.cache/quorate
-          key: full-${{ hashFiles('pom.xml', 'integration-tests/upgrade-from') }}
-          restore-keys: full-
-      - run: .ci/run
+          key: suite-${{ matrix.suite }}-${{ hashFiles('pom.xml', 'integration-tests/upgrade-from') }}
+          restore-keys: |
+            suite-${{ matrix.suite }}-
+            suite-base-
+      - run: .ci/run "$SUITE"
+        env:
+          SUITE: ${{ matrix.suite }}
       - if: failure()
         uses: actions/upload-artifact@v4
-        with: {name: reports-full, path: '**/target/*-reports'}
+        with: {name: 'reports-${{ matrix.suite }}', path: target/ci}
 
   macos:
     runs-on: macos-15

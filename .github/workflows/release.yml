@@ -8,7 +8,12 @@ permissions:
   contents: read
 
 jobs:
+  # Every suite, on the commit of the tag.
+  tests:
+    uses: ./.github/workflows/ci.yml
+
   build:
+    needs: tests
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:

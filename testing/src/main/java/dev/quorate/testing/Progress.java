@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.LauncherSession;
@@ -15,8 +16,8 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints how far the tests of this JVM are: twice a minute, after each integration test class, and at the end. It leaves its totals in
- * {@code target/test-totals} of the checkout, where {@code .ci/Report.java} adds them up.
+ * Prints how far the tests of this JVM are: twice a minute, after each integration test class, and at the end. It leaves its totals, and the
+ * processor seconds of each such class, in {@code target/test-totals} of the checkout, where {@code .ci/Report.java} adds them up.
  */
 public final class Progress implements LauncherSessionListener, TestExecutionListener {
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(30);
@@ -55,10 +56,10 @@ public final class Progress implements LauncherSessionListener, TestExecutionLis
             case ABORTED -> skipped++;
         }
         if (isIntegrationClass(test)) {
-            print(test.getDisplayName() + " took "
-                    + times(
-                            elapsed().minus(classBegan),
-                            ProcessorTime.withEndedChildren().minus(processorAtClassBegin)));
+            Duration processor = ProcessorTime.withEndedChildren().minus(processorAtClassBegin);
+            print(test.getDisplayName() + " took " + times(elapsed().minus(classBegan), processor));
+            String className = ((ClassSource) test.getSource().orElseThrow()).getClassName();
+            record(className + ".seconds", Long.toString(processor.toSeconds()));
         } else if (elapsed().minus(lastLine).compareTo(BETWEEN_LINES) >= 0) {
             print((passed + failed) + " tests so far");
         }
@@ -71,18 +72,25 @@ public final class Progress implements LauncherSessionListener, TestExecutionLis
         }
         Duration processor = ProcessorTime.withEndedChildren();
         print((passed + failed) + " tests, " + failed + " failed, in " + times(elapsed(), processor));
+        record(
+                UUID.randomUUID() + ".tsv",
+                String.join(
+                        "\t",
+                        module.get().name(),
+                        Integer.toString(passed),
+                        Integer.toString(failed),
+                        Integer.toString(skipped),
+                        Long.toString(elapsed().toSeconds()),
+                        Long.toString(processor.toSeconds())));
+    }
+
+    private void record(String fileName, String text) {
+        if (module.isEmpty()) {
+            return;
+        }
         try {
             Path folder = Files.createDirectories(module.get().checkout().resolve("target/test-totals"));
-            Files.writeString(
-                    Files.createTempFile(folder, "jvm", ".tsv"),
-                    String.join(
-                            "\t",
-                            module.get().name(),
-                            Integer.toString(passed),
-                            Integer.toString(failed),
-                            Integer.toString(skipped),
-                            Long.toString(elapsed().toSeconds()),
-                            Long.toString(processor.toSeconds())));
+            Files.writeString(folder.resolve(fileName), text);
         } catch (IOException unwritable) {
             throw new UncheckedIOException(unwritable);
         }

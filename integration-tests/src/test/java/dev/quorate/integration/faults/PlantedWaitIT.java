@@ -13,15 +13,10 @@ import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.load.TypedWrites;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pause of {@link FaultsUnderLoadIT} fails if the SDK keeps waiting for a frozen owner. */
 @Alone
-@EnabledIfSystemProperty(
-        named = "budgets.full",
-        matches = "true",
-        disabledReason = "it warms up a second copy of the node; set -Dbudgets.full=true")
 final class PlantedWaitIT {
     @Test
     @WithMistakes

@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scenarios of {@code integration-tests/kubernetes}: the package's chart and manifests on a real control plane. */
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
@@ -33,20 +30,39 @@ final class KubernetesIT {
         play("install");
     }
 
-    @ParameterizedTest
-    @EnabledIfSystemProperty(named = "kubernetes.full", matches = "true")
-    @ValueSource(
-            strings = {
-                "larger-volumes+bad-image+lost-claim+new-addresses+drain+rollout",
-                "dead-machine",
-                "scale-down+autoscale+zone-fails+reinstall",
-                "one-apply+two-clusters+stop",
-                "one-away+redis",
-                "snapshot",
-                "--manifests lost-claim+new-addresses+drain+rollout+autoscale"
-            })
-    void theClusterOutlastsWhatTeamsDoToIt(String scenarios) throws Exception {
-        play(scenarios);
+    @Test
+    void podsAreRestartedDrainedAndRolledOut() throws Exception {
+        play("larger-volumes+bad-image+lost-claim+new-addresses+drain+rollout");
+    }
+
+    @Test
+    void aDeadMachineIsReplaced() throws Exception {
+        play("dead-machine");
+    }
+
+    @Test
+    void theClusterScalesOutlastsAZoneAndIsReinstalled() throws Exception {
+        play("scale-down+autoscale+zone-fails+reinstall");
+    }
+
+    @Test
+    void twoClustersAreInstalledAndStopped() throws Exception {
+        play("one-apply+two-clusters+stop");
+    }
+
+    @Test
+    void drainsWaitForAPodThatIsAwayAndTheGatewayServes() throws Exception {
+        play("one-away+redis");
+    }
+
+    @Test
+    void aSnapshotIsStoredAndRestored() throws Exception {
+        play("snapshot");
+    }
+
+    @Test
+    void theManifestsWorkWithoutHelm() throws Exception {
+        play("--manifests lost-claim+new-addresses+drain+rollout+autoscale");
     }
 
     private void play(String arguments) throws IOException, InterruptedException {

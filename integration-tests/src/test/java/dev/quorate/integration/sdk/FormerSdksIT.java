@@ -12,7 +12,6 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,10 +56,6 @@ final class FormerSdksIT {
     }
 
     @TestFactory
-    @EnabledIfSystemProperty(
-            named = "upgrade.full",
-            matches = "true",
-            disabledReason = "the releases before and after it are tested; set -Dupgrade.full=true")
     Stream<DynamicTest> theSdksWithoutWindowsWorkWithTheseNodes() throws Exception {
         return quickSituationsOf(FormerSdks.unpack(FormerRelease.WITHOUT_WINDOWS, folder.resolve("without-windows")));
     }

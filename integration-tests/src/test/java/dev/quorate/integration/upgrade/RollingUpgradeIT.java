@@ -58,7 +58,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -176,10 +175,6 @@ final class RollingUpgradeIT {
 
     /** The writes of latest values and sets have windows at the new nodes, and none at the others. */
     @Test
-    @EnabledIfSystemProperty(
-            named = "upgrade.full",
-            matches = "true",
-            disabledReason = "the releases before and after it are tested; set -Dupgrade.full=true")
     void aClusterOfTheReleaseWithoutWindowsGoesForwardAndBack() throws Exception {
         goForwardAndBackWithAGateway("upgrade from the release without windows", FormerRelease.WITHOUT_WINDOWS);
     }
