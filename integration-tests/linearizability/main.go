@@ -26,9 +26,9 @@ type progress struct {
 	Answered int64 `json:"answered"`
 	Unknown  int64 `json:"unknown"`
 	ToReuse  int   `json:"toReuse"`
-	// The longest outage of a key since the last step, and the number of those that last.
-	OutageMillis int64 `json:"outageMillis"`
-	Outages      int   `json:"outages"`
+	// The longest outage of a key since the last step, and the longest of those that last.
+	OutageMillis  int64 `json:"outageMillis"`
+	LastingMillis int64 `json:"lastingMillis"`
 	verdict
 }
 
@@ -68,7 +68,7 @@ func main() {
 		} else if err := cluster.use(next.Endpoints); err != nil {
 			log.Fatal(err)
 		}
-		answer := progress{load.answered.Load(), load.unknown.Load(), load.keysToReuse(), outage.Milliseconds(), lasting, found}
+		answer := progress{load.answered.Load(), load.unknown.Load(), load.keysToReuse(), outage.Milliseconds(), lasting.Milliseconds(), found}
 		if err := answers.Encode(answer); err != nil {
 			log.Fatal(err)
 		}

@@ -26,13 +26,13 @@ func (node *failingNode) perform(*client, request) response {
 
 func outageOfOneRead(t *testing.T, nodes func(now time.Time) store) (longest time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
-		var load workload
+		load := workload{begin: time.Now()}
 		load.answered.Store(1)
 		load.record(load.newClient(nodes(time.Now()), 0), &history{name: "k"}, request{kind: get})
 		load.running.Wait()
-		var lasting int
+		var lasting time.Duration
 		if longest, lasting = load.outages.report(time.Now()); lasting != 0 {
-			t.Errorf("%d outages last after the recovery", lasting)
+			t.Errorf("an outage of %v lasts after the recovery", lasting)
 		}
 	})
 	return longest
@@ -49,8 +49,8 @@ func TestAnOutageEndsWhenAnotherNodeAnswers(t *testing.T) {
 	got := outageOfOneRead(t, func(now time.Time) store {
 		return &failingNode{recovery: now.Add(time.Hour), others: []store{&failingNode{recovery: now}}}
 	})
-	if got != lateAfter {
-		t.Errorf("got %v, want %v", got, lateAfter)
+	if want := lateAfter + betweenProbes; got != want {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
@@ -60,8 +60,8 @@ func TestAReportHasTheOutagesThatLastAndEachEndedOneOnce(t *testing.T) {
 	all.close("ended", time.Unix(5, 0))
 	all.open("lasts", time.Unix(4, 0))
 	for _, want := range []time.Duration{5 * time.Second, 2 * time.Second} {
-		if longest, lasting := all.report(time.Unix(6, 0)); longest != want || lasting != 1 {
-			t.Errorf("got %v and %d, want %v and 1", longest, lasting, want)
+		if longest, lasting := all.report(time.Unix(6, 0)); longest != want || lasting != 2*time.Second {
+			t.Errorf("got %v and %v, want %v and 2s", longest, lasting, want)
 		}
 	}
 }

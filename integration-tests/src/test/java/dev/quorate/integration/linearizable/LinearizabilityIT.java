@@ -150,7 +150,7 @@ final class LinearizabilityIT {
         goOn(collected() + " records collected", OPERATIONS / 20);
         do {
             eachFault();
-        } while (progress().answered() < OPERATIONS || clients.keysToReuse() > 0);
+        } while (answered() < OPERATIONS || clients.keysToReuse() > 0);
     }
 
     private long collected() {
@@ -292,17 +292,19 @@ final class LinearizabilityIT {
 
     private void goOn(String phase, int operations) throws IOException {
         clients.phase(phase);
-        Porcupine.Progress before = progress();
-        System.out.println("LinearizabilityIT: after " + before.answered() + " operations: " + phase);
+        long before = answered();
+        System.out.println("LinearizabilityIT: after " + before + " operations: " + phase);
         await("answers during: " + phase)
                 .atMost(Patience.LIMIT.plusMillis(10L * operations))
                 .pollInterval(POLL)
-                .until(() -> progress().isServed(before, operations));
+                .until(() -> answered() >= before + operations);
+        clients.awaitTheEndOfOutages();
     }
 
     /** Also gives the clients the nodes that have joined. */
-    private Porcupine.Progress progress() throws IOException {
+    private long answered() throws IOException {
         return clients.progress(
-                cluster.nodes().stream().map(ClusterNode::clientAddress).toList());
+                        cluster.nodes().stream().map(ClusterNode::clientAddress).toList())
+                .answered();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.integration.linearizable;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonArray;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +28,8 @@ import java.util.stream.Stream;
  * {@link Budget} bounds how long one of their keys may stay unavailable at all nodes.
  */
 public final class Porcupine implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(50);
+
     private final DriverProcess clients;
     private final Budget budget = new Budget("Porcupine's clients");
 
@@ -55,15 +59,19 @@ public final class Porcupine implements AutoCloseable {
                 "./linearizability -seed " + Long.toUnsignedString(Trial.SEED) + " " + options, built);
     }
 
-    /**
-     * @param unknown writes that may or may not have been applied
-     * @param outages keys with a late or failed operation, which no node has served since
-     */
-    public record Progress(long answered, long unknown, int outages) {
-        /** A fault must last until then, or it would end before a slow failover shows. */
-        public boolean isServed(Progress before, int operations) {
-            return answered >= before.answered + operations && outages == 0;
-        }
+    /** @param unknown writes that may or may not have been applied */
+    public record Progress(long answered, long unknown) {}
+
+    /** Waits until each key that is unavailable now is served again. A fault must last until then, or it would end before a slow failover shows. */
+    public void awaitTheEndOfOutages() {
+        long beganNanos = System.nanoTime();
+        await("the keys of late and failed operations are served")
+                .pollInterval(POLL)
+                .pollInSameThread()
+                .until(() -> {
+                    long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+                    return perform(new JsonObject()).get("lastingMillis").getAsLong() <= waitedMillis;
+                });
     }
 
     /** Prints how much of the budget is used, and names the next phase. */
@@ -86,9 +94,7 @@ public final class Porcupine implements AutoCloseable {
         step.add("endpoints", addresses);
         JsonObject answer = perform(step);
         return new Progress(
-                answer.get("answered").getAsLong(),
-                answer.get("unknown").getAsLong(),
-                answer.get("outages").getAsInt());
+                answer.get("answered").getAsLong(), answer.get("unknown").getAsLong());
     }
 
     /** From now on the clients make at most so many operations a second. */

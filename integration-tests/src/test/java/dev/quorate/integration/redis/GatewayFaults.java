@@ -140,7 +140,8 @@ final class GatewayFaults {
         clients.phase(phase);
         Porcupine.Progress before = progress();
         System.out.println("RedisClientsIT: after " + before + ": " + phase);
-        awaitThat("answers while " + phase, () -> progress().isServed(before, operations));
+        awaitThat("answers while " + phase, () -> progress().answered() >= before.answered() + operations);
+        clients.awaitTheEndOfOutages();
     }
 
     private static void awaitThat(String what, Callable<Boolean> condition) {
