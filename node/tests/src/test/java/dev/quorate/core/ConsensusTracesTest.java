@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +41,7 @@ class ConsensusTracesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void theAnswersAreLinearizable(ConsensusMistake mistake) {
         assertThat(problemAfter(mistake)).isEmpty();
     }

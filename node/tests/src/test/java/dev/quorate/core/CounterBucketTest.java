@@ -141,6 +141,7 @@ class CounterBucketTest {
 
     /** Each increment is that of a new client, and the counter never rests while it is folded. */
     @Test
+    @Tag("full")
     void aBusyCounterStaysSmallThroughRestartsAndMoves() {
         Random random = new Random(1);
         List<NodeId> members = List.of(world.a, world.b, world.c, world.d);

@@ -55,6 +55,7 @@ class LargeAnswerTest {
     }
 
     @Test
+    @Tag("full")
     void siblingsTooLargeForAnAnswerAreReadInParts() {
         writeOnBothSides(VALUE);
         resolveInParts(owners.get(0), owners.get(0), VALUE);

@@ -12,6 +12,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeEntry;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ class LostVersionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("full")
     void versionsRiseAfterTwoOwnersHaveGotNewDisks(boolean survivorKeepsItsTerm) {
         world.makeRivals();
         put(survivorKeepsItsTerm ? C : B);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pace, the limits and the order of many small slots that move to a fourth node, with the default settings. */
@@ -166,6 +167,7 @@ class ManyTransfersTest {
     }
 
     @Test
+    @Tag("full")
     void oldCopiesAreDeletedAsFastAsTheyMoved() {
         moveAll(slot -> 0, FOURTH);
         cluster.pass(ALL_SLOTS);

@@ -30,6 +30,7 @@ class GossipSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void losingAFifthOfTheMessagesMakesNoNodeDownAndHidesNoFailure() {
         for (int nodes : new int[] {3, 10, 60}) {
             GossipSimulation.Report report = run(7, nodes, 0.2, Seeds.rounds(300));

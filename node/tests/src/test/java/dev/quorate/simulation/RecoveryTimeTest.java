@@ -18,6 +18,7 @@ import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Subject;
 import java.time.Duration;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,6 +35,7 @@ class RecoveryTimeTest {
      */
     @ParameterizedTest
     @CsvSource({"10, 2000, 6", "6, 2000, 10000"})
+    @Tag("full")
     void aNodeThatLostItsDiskAnswersReadsAsSoonAsItHasCopied(int log2Slots, int keys, int valueBytes) {
         new Copying(log2Slots, valueBytes).takesNoLongerThanItMust(keys);
     }

@@ -149,6 +149,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatOwnsNoReplicaForwards() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 4, "")) {
 

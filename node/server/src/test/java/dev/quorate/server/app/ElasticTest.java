@@ -166,7 +166,6 @@ class ElasticTest {
     }
 
     @Test
-    @Tag("full")
     void aNodeJoinsWithSeedsAndATokenGetsItsShareAndLeavesAgain() throws Exception {
         String yaml = "joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n";
         try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 3, yaml, LocalNodes.AWAITING_PEERS)) {
@@ -271,6 +270,7 @@ class ElasticTest {
     }
 
     @Test
+    @Tag("full")
     void plansAreStagedClearedAndRefusedWhenStale() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "")) {
             assertThat(admin(nodes, 1)

@@ -143,6 +143,7 @@ class GrpcListenersTest {
 
     /** What has arrived of requests that are not complete takes memory as well: a hundred of them would be more than there is. */
     @Test
+    @Tag("full")
     void incompleteRequestsAreLimitedByMemory(@TempDir Path folder) throws Exception {
         KvServiceGrpc.KvServiceFutureStub kv = clientOf(folder, new Capacity(1000, 16 << 20, metrics), "");
         assertThat(outcomes(kv, 100))

@@ -34,6 +34,7 @@ class RecoveringNodeTest {
     private static final int KEYS = 200;
 
     @Test
+    @Tag("full")
     void anEmptyNodeServesAndIsReadyOnceItAnswersReads(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "metrics: {listen: '127.0.0.1:0'}\n")) {
             for (int node = 1; node <= 3; node++) {

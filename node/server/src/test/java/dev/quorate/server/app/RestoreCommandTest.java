@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -160,6 +161,7 @@ class RestoreCommandTest {
     }
 
     @Test
+    @Tag("full")
     void aDamagedPartIsRefusedBeforeAnythingIsWrittenAndCanBeSalvaged() throws Exception {
         Path plan = plan(ID, 3);
         Path copy = copyOf(part(1));

@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +116,7 @@ class UnaryShortcutTest {
 
     /** Several windows of requests, so bytes that are not returned to the window would stop them. */
     @Test
+    @Tag("full")
     void cancelledAndFailedCallsLeaveTheConnectionAndTheMemory(@TempDir Path folder) throws Exception {
         // A node of its own, since on a slow machine it goes on refusing calls for a moment.
         try (LocalNodes nodes = LocalNodes.start(folder, 1, "")) {

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RingCodecLawTest {
@@ -112,6 +113,7 @@ class RingCodecLawTest {
 
     /** The size of an encoded ring. */
     @Test
+    @Tag("full")
     void takesAByteOrTwoForAnOwner() {
         RingState small = AnyRingState.evenly(30, 10, 3, 10);
         RingState large = AnyRingState.evenly(300, 10, 3, 13);

@@ -8,6 +8,7 @@ import dev.quorate.core.ring.SlotPlan.SlotMove;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlotAllocatorTest {
     @ParameterizedTest
     @CsvSource({"1,10", "3,10", "48,10", "49,11", "96,11", "97,12", "192,12", "768,14", "3072,16", "5000,16"})
+    @Tag("full")
     void givesEveryNodeAtLeast64SlotsWhileItCan(int nodes, int log2Slots) {
         assertThat(SlotAllocator.log2SlotsFor(members(nodes), 3)).isEqualTo(log2Slots);
     }

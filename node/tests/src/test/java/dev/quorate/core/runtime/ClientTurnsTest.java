@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -216,6 +217,7 @@ class ClientTurnsTest {
 
     @ParameterizedTest
     @CsvSource({"15, 6000, 1", "40, 3000, 1", "100, 1500, 1", "15, 6000, 600", "40, 3000, 100"})
+    @Tag("full")
     void aConnectionAdaptsToSlowerReplicasBeforeItRefusesAnything(int replicasMillis, int perSecond, int perMessage) {
         client.startCost = ofNanos(10_000);
         // The queue of an earlier burst must not hide a shorter one that grows.

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The messages between nodes that have their own code have the bytes and the meaning that the generated classes give them. */
@@ -106,6 +107,7 @@ class PeerWireLawTest {
     }
 
     @Test
+    @Tag("full")
     void anyBytesAreTheRequestsThatTheGeneratedClassesFind() {
         Set<Class<?>> seen = new HashSet<>();
         forEachSeed(3000, seed -> {

@@ -194,6 +194,7 @@ class ClusterShelfTest extends ShelfFixture {
     }
 
     @Test
+    @Tag("full")
     void aSeriesWithAnUnreadableMarkerIsNeverPruned() throws IOException {
         StoredPlace first = night(0);
         flip(root.resolve(first.marker()), 20);

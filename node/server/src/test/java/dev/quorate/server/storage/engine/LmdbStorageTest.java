@@ -300,6 +300,7 @@ class LmdbStorageTest {
 
     /** What crashes one after the other left in the log may be more than fits in memory at once. */
     @Test
+    @Tag("full")
     void replayedWritesGoToLmdbBeforeTheyFillTheHeap() throws IOException, InterruptedException {
         LmdbStorage storage = open(withMemoryTable(4 * MIB));
         int keys = 600;
@@ -492,6 +493,7 @@ class LmdbStorageTest {
 
     /** As with a full disk: refused, not fatal, and nothing is lost; the log keeps what LMDB cannot take. */
     @Test
+    @Tag("full")
     void aFullMapRefusesWritesUntilItIsEnlarged() throws IOException, InterruptedException {
         LmdbStorage storage = open(withMap(2 * MIB));
         int acknowledged = 0;
