@@ -127,7 +127,7 @@
     <it.forks>1</it.forks>
     <!-- Whether integration tests bound their failed calls. -Dbudgets=false is for a busy machine. -->
     <budgets>true</budgets>
-    <!-- The quick build runs no integration tests. -->
+    <!-- The quick build runs no integration tests. The profiles bind this to skipTests, which Failsafe itself ignores. -->
     <skipITs>true</skipITs>
     <!-- When the artifacts go into the repository of OwnProjectIT. Maven refuses that step when it is offline, so the quick build has none. -->
     <own-project.phase>none</own-project.phase>
@@ -431,6 +431,22 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
+          <!-- The quick build does not include these modules, so the root cleans them. -->
+          <execution>
+            <id>other-modules</id>
+            <inherited>false</inherited>
+            <phase>clean</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset><directory>benchmarks/target</directory></fileset>
+                <fileset><directory>distribution/target</directory></fileset>
+                <fileset><directory>examples/ycsb/target</directory></fileset>
+                <fileset><directory>integration-tests/target</directory></fileset>
+              </filesets>
+            </configuration>
+          </execution>
           <execution>
             <id>former-totals</id>
             <inherited>false</inherited>
@@ -507,7 +523,7 @@
       <properties>
         <totals.phase>none</totals.phase>
         <test.tags>${all.tags}</test.tags>
-        <skipITs>false</skipITs>
+        <skipITs>${skipTests}</skipITs>
         <seeds.factor>1</seeds.factor>
         <it.forks>2</it.forks>
         <own-project.phase>pre-integration-test</own-project.phase>
@@ -642,7 +658,7 @@
         <test.go.gc>100</test.go.gc>
         <test.nodejs.tuning></test.nodejs.tuning>
         <test.quick.start></test.quick.start>
-        <skipITs>false</skipITs>
+        <skipITs>${skipTests}</skipITs>
         <own-project.phase>pre-integration-test</own-project.phase>
       </properties>
     </profile>
@@ -653,7 +669,7 @@
       <properties>
         <totals.phase>none</totals.phase>
         <test.tags>${all.tags}</test.tags>
-        <skipITs>false</skipITs>
+        <skipITs>${skipTests}</skipITs>
         <seeds.factor>10</seeds.factor>
         <test.timeout>2 h</test.timeout>
         <test.tuning></test.tuning>

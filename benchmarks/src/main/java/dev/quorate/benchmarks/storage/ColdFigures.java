@@ -35,7 +35,7 @@ record ColdFigures(
     /** Bytes of LMDB's file in memory; empty if the system does not report them. */
     record Resident(Optional<Long> before, Optional<Long> after) {}
 
-    /** Where a node reads LMDB: its setting {@code storage.reads}. */
+    /** Where a node reads its data files: its setting {@code storage.reads}. */
     enum ReadsMode {
         auto,
         loop,

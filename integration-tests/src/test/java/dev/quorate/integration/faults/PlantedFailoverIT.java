@@ -9,10 +9,12 @@ import dev.quorate.integration.Alone;
 import dev.quorate.integration.load.Budget;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link WipedNodeIT} fails if a failover takes nine seconds. The clients of its load wait ten, so none of their calls fails. */
 @Alone
+@DisabledIfSystemProperty(named = "budgets", matches = "false", disabledReason = "the budgets are lifted")
 final class PlantedFailoverIT {
     @Test
     @WithMistakes

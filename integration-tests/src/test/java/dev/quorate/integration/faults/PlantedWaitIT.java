@@ -13,10 +13,12 @@ import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.load.TypedWrites;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pause of {@link FaultsUnderLoadIT} fails if the SDK keeps waiting for a frozen owner. */
 @Alone
+@DisabledIfSystemProperty(named = "budgets", matches = "false", disabledReason = "the budgets are lifted")
 final class PlantedWaitIT {
     @Test
     @WithMistakes

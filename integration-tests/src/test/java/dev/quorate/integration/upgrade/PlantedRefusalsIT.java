@@ -9,11 +9,13 @@ import dev.quorate.integration.Alone;
 import dev.quorate.integration.load.Budget;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
 /** {@link RollingUpgradeIT} fails if nodes refuse a third of the keys while a peer has another release. Only nodes in this JVM have the mistakes. */
 @Alone
+@DisabledIfSystemProperty(named = "budgets", matches = "false", disabledReason = "the budgets are lifted")
 final class PlantedRefusalsIT {
     /** An SDK goes on to another node, so only a client of that one node notices it. */
     @Test

@@ -48,7 +48,7 @@ final class SuitesTest {
         write(checkout.resolve("its/pom.xml"), "maven-failsafe-plugin");
         write(checkout.resolve("unit/pom.xml"), "");
         write(checkout.resolve("new/pom.xml"), "");
-        String test = "{ @Test void one() {} }";
+        String test = "{\n@Test void one() {} }";
         write(checkout.resolve("its/src/test/java/faults/KillIT.java"), "class KillIT " + test);
         write(checkout.resolve("its/src/test/java/faults/Fixture.java"), "class Fixture {}");
         write(checkout.resolve("its/src/test/java/other/Contract.java"), "abstract class Contract " + test);

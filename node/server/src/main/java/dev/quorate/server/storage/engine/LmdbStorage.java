@@ -341,7 +341,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         if (shared.reads.onLoop()) {
             return reads.scanNow(scan).thenApply(found -> ScanMerge.page(memory.newestFirst(), scan, found));
         }
-        // Pinned before LMDB is read: a table flushed and dropped meanwhile may be newer than what the reader saw.
+        // Pinned first: a table that is flushed and dropped during the read may be newer than what the reader saw.
         List<MemoryTable> pinned = memory.newestFirst();
         pinned.forEach(MemoryTable::pin);
         CompletionStage<Page> page = reads.scanFromPool(scan).thenApply(found -> {
