@@ -4,6 +4,7 @@
 // It shares no code with the nodes or the SDKs. A test drives it with one line of JSON for each step, and gets one line back.
 // The step {"endpoints": [...]} names the nodes or gateways to use, {"rate": 100} changes the pace, {"reuseAfterSeconds": 600} has the
 // clients return to the keys that they left so long ago, and {"check": true} ends the clients and checks their history.
+// Each answer has the progress, so an empty step asks only for that.
 package main
 
 import (
@@ -65,8 +66,10 @@ func main() {
 			load.pace.Reset(timePerKey(next.Rate))
 		} else if next.ReuseAfterSeconds > 0 {
 			load.reuseKeysLeftBefore(time.Now().Add(-time.Duration(next.ReuseAfterSeconds) * time.Second))
-		} else if err := cluster.use(next.Endpoints); err != nil {
-			log.Fatal(err)
+		} else if len(next.Endpoints) > 0 {
+			if err := cluster.use(next.Endpoints); err != nil {
+				log.Fatal(err)
+			}
 		}
 		answer := progress{load.answered.Load(), load.unknown.Load(), load.keysToReuse(), outage.Milliseconds(), lasting.Milliseconds(), found}
 		if err := answers.Encode(answer); err != nil {
