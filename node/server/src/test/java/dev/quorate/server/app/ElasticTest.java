@@ -138,7 +138,7 @@ class ElasticTest {
                         .setKey(key(i))
                         .setValue(ByteString.copyFrom(value))
                         .build();
-                outlast(() -> nodes.kv(1).put(put));
+                LocalNodes.outlastFullLogs(() -> nodes.kv(1).put(put));
             }
             admin(nodes, 1).pauseTransfers(PauseTransfersRequest.getDefaultInstance());
             StagedChange leave = StagedChange.newBuilder()

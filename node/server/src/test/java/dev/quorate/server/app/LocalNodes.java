@@ -42,6 +42,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.awaitility.core.ConditionFactory;
 
 /** Whole nodes in this JVM, over real sockets and files: each has two event loops and its own directory. */
@@ -136,17 +137,29 @@ final class LocalNodes implements AutoCloseable {
      * stubs repeat nothing themselves.
      */
     static <T> T outlast(Callable<T> call) {
+        return outlast(call, PASSING_REFUSALS::contains);
+    }
+
+    /**
+     * The same for the puts of a test that writes megabytes. Replicas refuse writes while their logs have no space, and the coordinator may have stored
+     * the value by then. So such a put must be safe to repeat.
+     */
+    static <T> T outlastFullLogs(Callable<T> put) {
+        return outlast(put, reason -> PASSING_REFUSALS.contains(reason) || reason.equals("QUORUM_NOT_MET"));
+    }
+
+    private static <T> T outlast(Callable<T> call, Predicate<String> isPassing) {
         return awaitNodes()
                 .pollInSameThread()
-                .ignoreExceptionsMatching(LocalNodes::isPassingRefusal)
+                .ignoreExceptionsMatching(thrown -> hasReason(thrown, isPassing))
                 .until(call, answer -> true);
     }
 
-    private static boolean isPassingRefusal(Throwable thrown) {
+    private static boolean hasReason(Throwable thrown, Predicate<String> isPassing) {
         com.google.rpc.Status status = StatusProto.fromThrowable(thrown);
         return status != null
                 && status.getDetailsList().stream().anyMatch(detail -> detail.is(ErrorInfo.class))
-                && PASSING_REFUSALS.contains(SingleNodeFixture.reason(status));
+                && isPassing.test(SingleNodeFixture.reason(status));
     }
 
     /** Starts the nodes together. A node that starts alone waits three seconds for the clocks of the others. */
