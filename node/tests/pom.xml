@@ -16,8 +16,6 @@
     <!-- Runs with all seeds are long enough for the optimising compiler, which inlines as little as in a node, or it would take a third of the time.
          They allocate much and mind no pauses. Only Linux has huge pages. -->
     <long.run.tuning>-XX:+UseSerialGC -Xms768m -Xmn384m -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</long.run.tuning>
-    <!-- In the quick build, one thread lasts about as long as the chain of the other modules, and so takes the core that they leave idle. -->
-    <test.threads>1</test.threads>
   </properties>
 
   <dependencies>
@@ -30,28 +28,12 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>${test.threads}</junit.jupiter.execution.parallel.config.fixed.parallelism>
-            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${test.threads}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
-
   <profiles>
     <profile>
       <id>full</id>
       <properties>
         <!-- These tests cannot fail by being slow, so they take the time in which the others wait. On Linux, these priorities are nice values. -->
         <test.tuning>${long.run.tuning} -XX:-PrintWarnings -XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=12 -XX:CompilerThreadPriority=12 -XX:VMThreadPriority=12</test.tuning>
-        <test.threads>2</test.threads>
       </properties>
     </profile>
     <profile>
