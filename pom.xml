@@ -411,12 +411,12 @@
         <executions>
           <execution>
             <id>tools</id>
+            <inherited>false</inherited>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
                 <requireJavaVersion><version>[17,)</version></requireJavaVersion>
                 <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
-                <requireUpperBoundDeps/>
               </rules>
             </configuration>
           </execution>
@@ -551,6 +551,17 @@
                     </fileset>
                   </filesets>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>dependencies</id>
+                <goals><goal>enforce</goal></goals>
+                <configuration><rules><requireUpperBoundDeps/></rules></configuration>
               </execution>
             </executions>
           </plugin>

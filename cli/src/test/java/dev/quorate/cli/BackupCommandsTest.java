@@ -128,6 +128,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void interruptedBackupContinuesAndHasEachKeyOnce() {
         source.pageKeys = PAGE_KEYS;
         source.pagesLeft = 30;

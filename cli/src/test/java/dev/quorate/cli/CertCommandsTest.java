@@ -97,6 +97,7 @@ class CertCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void outIsCheckedBeforeANodeIsAskedAndAFailureLeavesNoFile() throws Exception {
         String before = Files.readString(ca);
         try (FakeNode node = new FakeNode()) {

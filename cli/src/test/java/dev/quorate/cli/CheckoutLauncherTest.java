@@ -87,6 +87,7 @@ final class CheckoutLauncherTest {
     }
 
     @Test
+    @Tag("full")
     void fromJava25OnTheJobMakesAotCachesWhichABuildRemoves() throws Exception {
         Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         Files.createFile(home.resolve("hold"));
@@ -169,6 +170,7 @@ final class CheckoutLauncherTest {
     }
 
     @Test
+    @Tag("full")
     void aChangedBenchmarkIsBuiltOnlyForACommandThatNeedsIt() throws Exception {
         kvctlWithJob("sim");
         letTheJobsEnd();

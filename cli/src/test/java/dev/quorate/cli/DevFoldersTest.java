@@ -165,6 +165,7 @@ class DevFoldersTest {
     }
 
     @Test
+    @Tag("full")
     void withSeveralClustersTheErrorNamesTheCommandForEach() throws IOException {
         nodeIs("exec sleep 600");
         Path application = Files.createDirectory(temporary.resolve("application"));
@@ -307,6 +308,7 @@ class DevFoldersTest {
 
     /** The path is the one in the file, but the folder is another one. */
     @Test
+    @Tag("full")
     void copyInThePlaceOfARenamedFolderIsNotTakenForIt() throws IOException {
         nodesEndAtOnce();
         kvctl(shop, "dev", "up", "--nodes", "1");
@@ -403,6 +405,7 @@ class DevFoldersTest {
     }
 
     @Test
+    @Tag("full")
     void renamedFolderTakesItsProcessesAlong() throws IOException {
         nodeIs("exec sleep 600");
         kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "1ms");
@@ -458,6 +461,7 @@ class DevFoldersTest {
     }
 
     @Test
+    @Tag("full")
     void twoCommandsAtOnceStartEachNodeOnce() throws IOException {
         Path starts = temporary.resolve("starts");
         nodeIs("echo started >>" + starts + "; exec sleep 600");

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -218,6 +219,7 @@ class GroupCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void aRestoreAddsASeparatorThatAllKeysHaveAndRemovesNone() {
         node.store("default", "a:1/2", "v");
         node.store("default", "a:2", "v");

@@ -61,6 +61,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void onlyAnIncrementHasAFormatThatEarlierReleasesRefuse() {
         create("tue --since mon");
         assertThat(folder.resolve("mon/backup.json")).content().contains("quorate.backup.v1");
@@ -68,6 +69,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void aGapAForkAndADamagedIncrementAreRefusedBeforeAnyWrite() throws IOException {
         create("tue --since mon");
         create("wed --since tue");
@@ -153,6 +155,7 @@ class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("full")
     void aRestoreIntoAnEmptyBucketReadsOnlyTheKeysWhoseWriteWasRefused() {
         target.unreadable.put("a", FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "no read"));
         target.refusals.put("b", FakeNode.refusal(Status.Code.INVALID_ARGUMENT, "CONTEXT_REQUIRED", "read first"));

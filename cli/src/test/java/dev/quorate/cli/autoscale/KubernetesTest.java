@@ -166,6 +166,7 @@ class KubernetesTest {
     }
 
     @Test
+    @Tag("full")
     void refusalsNameTheirCauseAndRenewedFilesAreUsed() throws Exception {
         server.mayPatch = false;
         want(4, 1);

@@ -108,6 +108,7 @@ final class RowsFuzzTest {
     }
 
     @Test
+    @Tag("full")
     void damagedInputEndsInRowsOrInMessagesWithALine() throws Exception {
         String table = "key,value,ttl,expires\na,\"b\nc\",60,\nd,e,,2031-01-01T00:00:00Z\n";
         fuzz(table);

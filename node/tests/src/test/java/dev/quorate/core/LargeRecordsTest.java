@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Both sides of a partition write siblings of one key that together are too large for a log. Only this key remains
  * unmerged.
  */
+@Tag("full")
 class LargeRecordsTest {
     private static final AntiEntropyConfig SOON = new AntiEntropyConfig(
             true,

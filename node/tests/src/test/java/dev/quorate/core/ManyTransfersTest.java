@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pace, the limits and the order of many small slots that move to a fourth node, with the default settings. */
+@Tag("full")
 class ManyTransfersTest {
     private static final int LOG2_SLOTS = 6;
     private static final int SLOTS = 1 << LOG2_SLOTS;
@@ -167,7 +168,6 @@ class ManyTransfersTest {
     }
 
     @Test
-    @Tag("full")
     void oldCopiesAreDeletedAsFastAsTheyMoved() {
         moveAll(slot -> 0, FOURTH);
         cluster.pass(ALL_SLOTS);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node whose clocks have both stood still acknowledges nothing that it has dated by the old time. */
+@Tag("full")
 class PausedMachineTest {
     private static final Duration LIFE = Duration.ofSeconds(15);
     private static final Duration PAUSE = Duration.ofSeconds(18);

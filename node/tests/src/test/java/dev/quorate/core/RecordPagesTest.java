@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Refills, moves and repairs send pages of records, and give way to the clients of both nodes. {@code MoveCostTest} counts what they cost. */
+@Tag("full")
 class RecordPagesTest {
     private static final Duration SOON = Duration.ofSeconds(4);
 
@@ -216,7 +217,6 @@ class RecordPagesTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0", "1, 100", "3, 100"})
-    @Tag("full")
     void thePressureOfEitherNodeSlowsARefill(int busyNode, int leastMillis) {
         world = new FilledCluster(Feature.LATEST_LEVEL, 1, 6000);
         world.fill(key -> false);
@@ -244,7 +244,6 @@ class RecordPagesTest {
 
     @ParameterizedTest
     @CsvSource({"1, 3, 1", "1, 3, 3", "3, 1, 1", "3, 1, 3"})
-    @Tag("full")
     void pagesAreShortIfEitherNodeHasClients(int leader, int peer, int withClients) {
         world.fill(key -> true);
         watch();

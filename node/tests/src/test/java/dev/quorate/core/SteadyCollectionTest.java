@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys end several times as fast as the memory of the runs would allow, with portions of two keys. */
+@Tag("full")
 class SteadyCollectionTest {
     private static final int KEYS_PER_SECOND = 10;
     private static final int FLOOR_SECONDS = 10;
@@ -36,7 +37,6 @@ class SteadyCollectionTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full")
     void theBacklogStopsGrowing(BucketType type) {
         begin(type, 2);
         for (int round = 0; round < 5; round++) {

@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.simulation.plan.AbsencePlans;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No guarantee breaks while clusters replace their members, or give up disks that then return. */
 class AbsenceSimulationTest {
     /** The process on the new disk loses power right after its admission. */
     @Test
+    @Tag("full")
     void aMachineThatHasReturnedMayCrashAtOnce() {
         assertThat(Simulation.run(AbsencePlans.plan(700324), new Subject()).violations())
                 .isEmpty();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** How many requests a fault may fail, and for how long. Tests with real processes cannot tell, since a busy machine fails requests too. */
+@Tag("full")
 class FailedRequestsTest {
     private static final long MOST_FAILURES_OF_A_CLIENT = 3;
     private static final Duration UNTIL_NOTICED = Duration.ofSeconds(2);
@@ -74,7 +75,6 @@ class FailedRequestsTest {
     /** A client that follows no shares may stay at the first node, so that has the fault too. */
     @ParameterizedTest
     @CsvSource({"STALLED_DISK, 1", "STALLED_DISK, 2", "SLOW_SYNCS, 1", "SLOW_LINKS, 1", "SHORT_PAUSES, 2"})
-    @Tag("full")
     void aLimpingNodeFailsNoRequestInAnyTypeOfBucket(Fault.Kind kind, int node) {
         EveryKindOfWrite writes = new EveryKindOfWrite(operated);
         cluster.inflict(new Fault(0, kind, 0, 600 * SECOND, node, node, 0, ABOUT_100_MS, 0));

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cursors of a bucket expire when all replicas of some of its keys are lost, and only then (changes.md X12). */
+@Tag("full")
 class FeedLossTest {
     private OperatedCluster site;
 

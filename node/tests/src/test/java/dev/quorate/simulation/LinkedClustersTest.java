@@ -248,6 +248,7 @@ class LinkedClustersTest {
     }
 
     @Test
+    @Tag("full")
     void aRemovedLinkForgetsItsMarks() {
         linked(LinkConfig.DEFAULTS);
         cut();

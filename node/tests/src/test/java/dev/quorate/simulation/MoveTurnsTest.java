@@ -10,10 +10,12 @@ import dev.quorate.core.transfer.TransferStatus;
 import dev.quorate.simulation.world.SimLoops;
 import dev.quorate.simulation.world.Tuning;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The event loops of a node share its limits for moves, and an idle loop holds up no other. */
+@Tag("full")
 class MoveTurnsTest {
     private static final NodeId CRASHING = new NodeId(2);
     private static final TransferConfig USUAL = TransferConfig.DEFAULTS;

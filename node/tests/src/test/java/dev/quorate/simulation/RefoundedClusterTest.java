@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** East is lost, and is founded again with its former id and number, so its ring begins again (rules.md N7). */
+@Tag("full")
 class RefoundedClusterTest {
     private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final Bucket COUNTERS = bucket(BucketType.COUNTER, 1000);
@@ -30,7 +31,6 @@ class RefoundedClusterTest {
     private OperatedCluster west;
 
     @Test
-    @Tag("full")
     void anIncrementBelowTheFormerCutCounts() {
         foundBoth();
         incrementUntilFolded(1);
@@ -57,7 +57,6 @@ class RefoundedClusterTest {
     }
 
     @Test
-    @Tag("full")
     void theSumsOfBothFoundingsCount() {
         foundBoth();
         incrementUntilFolded(1);

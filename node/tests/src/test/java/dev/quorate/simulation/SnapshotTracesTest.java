@@ -21,11 +21,13 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.simulation.world.SimPart;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sequences of events that the rules for snapshots guard against, each with its rule and without. They are too rare for chance. */
+@Tag("full")
 class SnapshotTracesTest {
     private SnapshotStory story;
 

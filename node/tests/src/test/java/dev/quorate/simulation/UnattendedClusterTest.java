@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Machines die and return, and nobody gives a command. Collection takes seconds. */
+@Tag("full")
 class UnattendedClusterTest extends UnattendedCluster {
     @Test
     void threeNodesKeepCollectingWhileOneIsDeadAndItServesAgainAfterItsReturn() {
@@ -160,7 +161,6 @@ class UnattendedClusterTest extends UnattendedCluster {
     }
 
     @Test
-    @Tag("full")
     void aNodeThatWasGivenUpBringsNoDeletedValueBackThroughALink() {
         found(List.of(spec(1, 4, List.of()), spec(2, 1, List.of())));
         write("deleted", "old", null);
@@ -191,7 +191,6 @@ class UnattendedClusterTest extends UnattendedCluster {
     }
 
     @Test
-    @Tag("full")
     void aClusterThatReturnsNodeByNodeGivesUpNoNode() {
         found(5);
         inflict(Fault.Kind.CROWDED_DISKS, 1, 1000);
@@ -211,7 +210,6 @@ class UnattendedClusterTest extends UnattendedCluster {
     }
 
     @Test
-    @Tag("full")
     void aClusterThatHasLostAZoneGivesUpNoNode() {
         found(6, List.of(0, 1, 2, 0, 1, 2));
         inflict(Fault.Kind.CROWDED_DISKS, 1, 1000);
@@ -224,7 +222,6 @@ class UnattendedClusterTest extends UnattendedCluster {
     }
 
     @Test
-    @Tag("full")
     void thirtyNodesLoseFiveMachinesInTurn() {
         found(30);
         for (int machine : List.of(1, 9, 10, 17, 2)) {

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -83,6 +84,7 @@ class ChangingRingTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void nothingFailsWhileNodesComeAndGo(Transport transport) throws Exception {
         try (FakeCluster cluster = new FakeCluster(3);
                 QuorateClient client = cluster.builder().transport(transport).build()) {

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three clients, three coordinators that hear of each other's writes late or never, one key, random calls. */
+@Tag("full")
 class ContextCarryingLawTest {
     private static final int STEPS = 40;
 

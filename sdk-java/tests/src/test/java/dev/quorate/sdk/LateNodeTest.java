@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The preferred one of two owners answers neither calls nor pings. The other greets only when the test's calls have reached the first, so that they begin there
  * however busy the machine is. The clock then moves until the first is late.
  */
+@Tag("full")
 class LateNodeTest implements Closeable {
     private static final Versioned<String> SWAP = Versioned.of("new", Context.of("n1.1.000001".getBytes(UTF_8)));
     private static final Duration SWEEP = Duration.ofMillis(5);

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The other languages are held to the same bytes by the conformance suite. */
@@ -47,6 +48,7 @@ class MergedValuesLawTest {
     }
 
     @Test
+    @Tag("full")
     void aValueWithEndlessRemovalsStaysSmallAndKeepsTheNewest() {
         MergedValue value = EMPTY;
         MergedValue stale = EMPTY;

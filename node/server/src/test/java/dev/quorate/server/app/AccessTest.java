@@ -83,6 +83,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -431,6 +432,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("full")
     void everyOtherMethodWithEveryCredential() {
         List<String> admins = List.of("admin", "admin certificate", "node certificate");
         List<String> strangers = List.of("no token", "wrong token", "certificate of no user");

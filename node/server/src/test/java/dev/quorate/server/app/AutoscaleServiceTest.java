@@ -124,6 +124,7 @@ final class AutoscaleServiceTest {
     }
 
     @Test
+    @Tag("full")
     void aCommitThatHasToKeepTheSpreadCostsNoRack() throws Exception {
         start(2);
         nodes.awaitReady();

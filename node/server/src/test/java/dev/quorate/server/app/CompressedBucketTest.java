@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class CompressedBucketTest {
     Path folder;
 
     @Test
+    @Tag("full")
     void clientsSeeWhatTheyWroteFromEveryNode() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "joinToken: " + TOKEN + "\n" + bucket(dictionary(1)))) {
             for (int node = 1; node <= 3; node++) {

@@ -72,6 +72,7 @@ class RejoiningTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatTheRingHasForgottenJoinsAsANewOne() throws Exception {
         nodes.node(1).withCore(core -> core.whole().topology().forgetLeftNodesAfter(Duration.ofMillis(240)));
         var cluster = ClusterServiceGrpc.newBlockingStub(nodes.admin(1));

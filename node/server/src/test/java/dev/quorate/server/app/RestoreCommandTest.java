@@ -109,6 +109,7 @@ class RestoreCommandTest {
     }
 
     @Test
+    @Tag("full")
     void twoPartsAndAnEmptyNodeServeAllKeysAndChangeTheirRing() throws Exception {
         Path plan = plan(ID, 2);
         assertThat(restore(1, plan, part(1))).isZero();

@@ -29,11 +29,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes that wait in the sockets of an idle node for longer than their timeout, on each way by which they arrive. */
 @SuppressWarnings("deprecation") // gRPC has no replacement for StreamRecorder.
+@Tag("full")
 class StandingLoopTest {
     private static final int TIMEOUT_MILLIS = 500;
     private static final String YAML =

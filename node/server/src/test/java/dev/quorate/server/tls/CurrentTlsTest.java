@@ -258,6 +258,7 @@ class CurrentTlsTest {
     }
 
     @Test
+    @Tag("full")
     void eachStepOfAChangeOfTheAuthorityIsAdoptedAndCanBeUndone() throws Exception {
         List<CurrentTls> both = List.of(open(OWN), open(GIVEN));
         Authority next = Authority.create(now);

@@ -9,11 +9,13 @@ import dev.quorate.core.version.VersioningWorld.Answer;
 import dev.quorate.core.version.VersioningWorld.Faults;
 import dev.quorate.core.version.VersioningWorld.Scheme;
 import dev.quorate.core.version.VersioningWorld.Verdict;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The store loses no write, and the model can detect losses: other known schemes lose writes in it. */
+@Tag("full")
 class VersioningModelTest {
     private static final int STEPS = 60;
 

@@ -129,6 +129,7 @@ class ScriptLimitsTest {
     }
 
     @Test
+    @Tag("full")
     void theLargestCommandFitsAsArguments() {
         assertThat(key.eval("return #ARGV[1]", "\"".repeat(4 * MIB))).isEqualTo(":" + 4 * MIB);
         assertThat(key.eval("return #ARGV", "a ".repeat(9_996).split(" "))).isEqualTo(":9996");
@@ -154,6 +155,7 @@ class ScriptLimitsTest {
                 "{set = {[s] = 1}}",
                 "{verbatim_string = {format = '', string = s}}"
             })
+    @Tag("full")
     void oneStringCountsEachTimeThatAResultHasIt(String element) {
         assertThat(key.refusal(
                         "local s, t = ('x'):rep(2^20), {} for i = 1, 5000 do t[i] = " + element + " end return t"))
@@ -177,6 +179,7 @@ class ScriptLimitsTest {
     }
 
     @Test
+    @Tag("full")
     void oneFieldCountsEachTimeThatHmgetNamesItButAWholeHashAlwaysFits() {
         assertThat(key.refusal("""
                 redis.call('hset', KEYS[1], 'f', ('x'):rep(1e6))

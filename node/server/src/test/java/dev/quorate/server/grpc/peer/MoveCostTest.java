@@ -77,6 +77,7 @@ class MoveCostTest {
     }
 
     @Test
+    @Tag("full")
     void aRepairReadsTwoReplicasOnceAndSendsEachMissingRecordOnce() {
         world.fill(key -> key % 100 == 0);
         assertRepairOfAHundredth(costOf("repair of missing keys", 3, world::repairAll));

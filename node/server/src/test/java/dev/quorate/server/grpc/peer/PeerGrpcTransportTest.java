@@ -219,6 +219,7 @@ class PeerGrpcTransportTest {
     }
 
     @Test
+    @Tag("full")
     void aSilentPeerIsNotUsedUntilItAnswersAgain() throws Exception {
         connect();
         peer.answersProbes = false;

@@ -40,6 +40,7 @@ class ClusterShelfTest extends ShelfFixture {
     }
 
     @Test
+    @Tag("full")
     void theJobOfAnEmptyClusterLeavesTheSnapshotsOfTheLostOne() throws IOException {
         StoredPlace last = night(0);
         var before = FileTree.sizes(root.resolve(OURS));
@@ -97,6 +98,7 @@ class ClusterShelfTest extends ShelfFixture {
     }
 
     @Test
+    @Tag("full")
     void theLastTwoSeriesStayWhateverAllClocksSay() throws IOException {
         StoredPlace previous = night(0);
         for (int day : List.of(4000, 8000, -4000, 1, 12_000)) {

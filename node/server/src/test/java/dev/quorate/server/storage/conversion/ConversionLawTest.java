@@ -74,6 +74,7 @@ class ConversionLawTest {
     }
 
     @Test
+    @Tag("full")
     void aKillOrALossOfPowerAtAnyStepLosesNothingLaw() {
         forEachSeed(SEEDS, seed -> withCrashes(seed, true));
     }

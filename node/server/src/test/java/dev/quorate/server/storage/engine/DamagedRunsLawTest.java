@@ -53,6 +53,7 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -94,6 +95,7 @@ class DamagedRunsLawTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void anyPageMayBeDamagedLaw(Harm harm) {
         Seeds.forEachSeed(Integer.getInteger("damage.seeds", 2), seed -> {
             try {

@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The port's contract over real files, with limits so small that every law flushes and changes segments. */
 class LmdbStorageContractTest {
     private static final int SEEDS = 15;
 
     @Nested
+    @Tag("full")
     class ReadOnTheLoop extends StorageContractTest {
         @Override
         protected Host newHost() {
@@ -29,6 +31,7 @@ class LmdbStorageContractTest {
     }
 
     @Nested
+    @Tag("full")
     class ReadInThePool extends StorageContractTest {
         @Override
         protected Host newHost() {
@@ -42,6 +45,7 @@ class LmdbStorageContractTest {
     }
 
     @Nested
+    @Tag("full")
     class OnTheLastOfFourLoops extends StorageContractTest {
         @Override
         protected Host newHost() {

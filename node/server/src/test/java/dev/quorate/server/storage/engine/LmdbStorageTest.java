@@ -163,6 +163,7 @@ class LmdbStorageTest {
 
     /** What a node acknowledged from then on would be gone with its process. */
     @Test
+    @Tag("full")
     void aDirectoryThatIsMovedAwayEndsTheNode() throws IOException, InterruptedException {
         LmdbStorage storage = open(config());
         commit(storage, "a", 10);

@@ -57,6 +57,7 @@ class RunCrashLawTest {
     }
 
     @Test
+    @Tag("full")
     void everyCrashLeavesExactlyOneCheckpointLaw() {
         Set<String> steps = new TreeSet<>();
         Set<Integer> depths = new TreeSet<>();

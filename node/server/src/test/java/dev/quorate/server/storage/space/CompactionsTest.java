@@ -52,6 +52,7 @@ class CompactionsTest {
     }
 
     @Test
+    @Tag("full")
     void newKeysAreLiveAndOverwritesAreNot() throws IOException {
         runs.flush(IntStream.range(KEYS, 2 * KEYS), 100, 0);
         assertThat(liveShare()).isEqualTo(1);
