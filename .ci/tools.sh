@@ -16,7 +16,7 @@ missing_packages() {
     [ -e /usr/share/i18n/locales/de_DE ] || echo locales
     pkg-config --exists grpc++ 2>/dev/null || echo libgrpc++-dev
     local tool
-    for tool in chromium curl g++ git haproxy npm openssl pkg-config; do
+    for tool in chromium curl g++ git haproxy npm openssl pkg-config shellcheck; do
         has "$tool" || echo "$tool"
     done
 }

@@ -17,13 +17,18 @@ final class WorkflowsIT {
 
     @Test
     void actionlintFindsNoMistake() throws Exception {
-        Ended ended = Programs.run(
-                List.of("sh", "-c", "actionlint .github/workflows/*.yml"),
-                Map.of(),
-                ThisRelease.CHECKOUT,
-                Patience.LIMIT);
+        assertPasses("actionlint .github/workflows/*.yml");
+    }
 
-        assumeTrue(ended.exitCode() != COMMAND_NOT_FOUND, "this needs actionlint");
+    @Test
+    void shellcheckFindsNoMistakeInTheScriptThatTheyRun() throws Exception {
+        assertPasses("shellcheck --external-sources .ci/run");
+    }
+
+    private static void assertPasses(String command) throws Exception {
+        Ended ended = Programs.run(List.of("sh", "-c", command), Map.of(), ThisRelease.CHECKOUT, Patience.LIMIT);
+
+        assumeTrue(ended.exitCode() != COMMAND_NOT_FOUND, "this needs " + command.split(" ")[0]);
         assertThat(ended.exitCode()).as("%s", ended).isZero();
     }
 }
