@@ -333,7 +333,14 @@ final class FakeNode {
     /** A stream is not made for several threads, and tests speak on it as well. */
     private static void send(StreamObserver<PipelineResponse> stream, PipelineResponse message) {
         synchronized (stream) {
-            stream.onNext(message);
+            try {
+                stream.onNext(message);
+            } catch (io.grpc.StatusRuntimeException failure) {
+                // A client may cancel a stream at any time, as it does with a new one when the old one recovers.
+                if (failure.getStatus().getCode() != io.grpc.Status.Code.CANCELLED) {
+                    throw failure;
+                }
+            }
         }
     }
 
