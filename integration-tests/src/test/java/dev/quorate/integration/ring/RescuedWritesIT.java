@@ -43,6 +43,12 @@ final class RescuedWritesIT {
             writeOnBothSidesOfACut();
             Polls.sparingly("n3 is vacant")
                     .until(() -> kvctl("cluster vacate n3").exitCode() == 0);
+            assertThat(kvctl("cluster check-disk n1").exitCode())
+                    .as("a member that runs")
+                    .isEqualTo(6);
+            Polls.sparingly("the others have caught up")
+                    .until(() -> kvctl("cluster check-disk n3").exitCode() == 0);
+            assertThat(output("cluster check-disk n3 -o json")).containsPattern("outcome\": ?\"safe");
             cluster.links().heal();
             Polls.sparingly("n3 names what the owners lack")
                     .ignoreExceptions()

@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.core.hints.HintDelivery.HintStatus;
+import dev.quorate.core.hints.HintTrend;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.Membership;
 import dev.quorate.core.model.NodeId;
@@ -17,6 +19,8 @@ import dev.quorate.core.topology.ReplacementKeeper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +32,13 @@ public final class Autoscaling {
     private final ReplacementKeeper replacements;
     private final long beganNanos;
     private final OwnCondition condition;
+    private final HintTrend hintTrend = new HintTrend();
     // Null until the node serves at level 5.
     private @Nullable WorkHistory history;
 
-    private record ShardSample(WorkSample work, OwnCondition.ShardCondition condition) {
+    private record ShardSample(WorkSample work, OwnCondition.ShardCondition condition, List<HintStatus> hints) {
         ShardSample(Shard shard) {
-            this(shard.sampleWork(), shard.checkCondition());
+            this(shard.sampleWork(), shard.checkCondition(), shard.hints().status());
         }
     }
 
@@ -80,6 +85,9 @@ public final class Autoscaling {
                                             .map(ShardSample::work)
                                             .toList()),
                                     node.storage().space());
+                            List<HintStatus> hints = HintStatus.sum(
+                                    samples.stream().map(ShardSample::hints).toList());
+                            history.hintsWait(!hintsWorthWaitingFor(hints).isEmpty());
                             condition.update(
                                     samples.stream().map(ShardSample::condition).toList(), () -> announce(history));
                             if (WorkHistory.isChanging(node.ring().state())) {
@@ -88,6 +96,27 @@ public final class Autoscaling {
                             announce(history);
                             sampleLater(history);
                         }));
+    }
+
+    /** Of these backlogs of the whole node, the owners whose hints should hold up a restart or a leave. */
+    public List<NodeId> hintsWorthWaitingFor(List<HintStatus> backlogs) {
+        SortedMap<NodeId, Long> keys = new TreeMap<>();
+        backlogs.forEach(backlog -> keys.put(backlog.owner(), backlog.keys()));
+        List<MemberView> members = membership.members();
+        hintTrend.retain(members.stream().map(MemberView::node).toList());
+        List<NodeId> owners = new ArrayList<>();
+        for (MemberView member : members) {
+            long waiting = keys.getOrDefault(member.node(), 0L);
+            if (hintTrend.isWorthWaiting(
+                    member.node(),
+                    waiting,
+                    member.heartbeat(),
+                    member.isDown(),
+                    node.clock().nanos())) {
+                owners.add(member.node());
+            }
+        }
+        return owners;
     }
 
     /** At once, not at the next sample: a peak from before a leave would let the next node leave too, and other settings mean other windows. */

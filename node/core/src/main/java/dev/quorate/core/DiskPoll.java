@@ -61,10 +61,9 @@ final class DiskPoll {
             then.accept(unanswered());
             return;
         }
-        SortedSet<NodeId> outstanding = new TreeSet<>(asked);
-        SortedMap<NodeId, PeerReply.DiskReport> answers = new TreeMap<>();
-        for (NodeId member : asked) {
-            node.ask(member, own, PeerRequest.AskDisk.INSTANCE, TIMEOUT, reply -> {
+        node.askAll(asked, own, PeerRequest.AskDisk.INSTANCE, TIMEOUT, replies -> {
+            SortedMap<NodeId, PeerReply.DiskReport> answers = new TreeMap<>();
+            replies.forEach((member, reply) -> {
                 if (reply instanceof PeerReply.DiskReport report) {
                     // A member with an earlier ring does not know all slots that it has to restore.
                     answers.put(member, withRestored(report, member, ring));
@@ -73,12 +72,9 @@ final class DiskPoll {
                             assumedFrom(announced.apply(member), ring.table().log2Slots());
                     answers.put(member, withRestored(assumed, member, ring));
                 }
-                outstanding.remove(member);
-                if (outstanding.isEmpty()) {
-                    then.accept(new DiskReports(ring, answers));
-                }
             });
-        }
+            then.accept(new DiskReports(ring, answers));
+        });
     }
 
     /** Release 1.2.0 answers only that it runs. Its gossip says whether it may lack writes, but not in which slots. */

@@ -104,6 +104,20 @@ public final class NodeCore {
         whole().drain();
     }
 
+    /**
+     * Passes on the writes that only this node may have, and then tells the peers that there are none (rules.md Y18). Call it after {@link #drain}, unless
+     * the node has rescued writes. The stage completes within 22 seconds, also if nothing could be announced.
+     */
+    public CompletionStage<Void> announceCleanStop() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (state() == NodeState.DRAINING) {
+            whole().cleanStops().announce(() -> done.complete(null));
+        } else {
+            done.complete(null);
+        }
+        return done;
+    }
+
     /** What turns the entries of the shards in table META into those of one loop. Call when the node has recalled its state, and writes no more. */
     public WriteBatch forOneLoop(List<Storage.Entry> entries) {
         return ShardEntries.changes(

@@ -77,6 +77,7 @@ public final class Shard {
     private final LocalReplica replica;
     private final HintDelivery hints;
     private final AntiEntropy antiEntropy;
+    private final ShardCatchUp catchUp;
     private final Transfers transfers;
     private final SpanErasure erasure;
     private final Links links;
@@ -137,6 +138,7 @@ public final class Shard {
         this.hints = new HintDelivery(replica, config.handoff(), throttle);
         this.antiEntropy =
                 new AntiEntropy(replica, side, config.antiEntropy(), throttle, hints.begunAfter(), hints::backlogWith);
+        this.catchUp = new ShardCatchUp(node.clock(), hints, antiEntropy);
         this.transfers = new Transfers(replica, config.transfer(), antiEntropy, throttle);
         this.links = new Links(replica, config.links(), ports.links(), throttle);
         this.erasure = new SpanErasure(replica, transfers, antiEntropy);
@@ -207,6 +209,10 @@ public final class Shard {
         return node.storage().barrier();
     }
 
+    ShardCatchUp catchUp() {
+        return catchUp;
+    }
+
     SpanErasure erasure() {
         return erasure;
     }
@@ -239,11 +245,7 @@ public final class Shard {
     /** The work since the call before. */
     WorkSample sampleWork() {
         Punctuality.Count clients = capacity.punctuality().take();
-        return new WorkSample(
-                replica.work().take(),
-                clients.operations(),
-                clients.late(),
-                !replica.records().hints().isEmpty());
+        return new WorkSample(replica.work().take(), clients.operations(), clients.late());
     }
 
     /** Also retries the repairs of damaged records, so that a past failure does not count for ever. */

@@ -12,9 +12,11 @@ import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.peer.MoveReport;
+import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Work;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
@@ -28,6 +30,7 @@ import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.DiskRemoval;
 import dev.quorate.core.topology.DiskReports;
 import dev.quorate.core.topology.MemberHealth;
 import dev.quorate.core.topology.Newcomer;
@@ -68,6 +71,8 @@ public final class WholeNode implements NodeServices {
     private final RingChores chores;
     private final DamageRepair damage;
     private final DiskPoll diskPoll;
+    private final CleanStops cleanStops;
+    private final CatchUpPoll catchUpPoll;
     private final Autoscaling autoscaling;
     private final LifecycleConfig lifecycle;
     private final PermitQueue outgoing;
@@ -103,12 +108,10 @@ public final class WholeNode implements NodeServices {
         this.topology = new Topology(node, config.buckets());
         topology.onOldCopy(floor -> withdraw());
         topology.watchDisks(membership::diskHangs);
-        this.diskPoll = new DiskPoll(
-                node,
-                shards,
-                (from, request, timeout, answer) -> onPeerRequest(from, request, answer),
-                this::isDown,
-                membership::conditionOf);
+        OwnNode own = (from, request, timeout, answer) -> onPeerRequest(from, request, answer);
+        this.diskPoll = new DiskPoll(node, shards, own, this::isDown, membership::conditionOf);
+        this.cleanStops = new CleanStops(node, shards, own, membership);
+        this.catchUpPoll = new CatchUpPoll(node, shards, own, membership, cleanStops, topology::abstains);
         this.replacements = topology.replacements(new Gossiped());
         this.chores = new RingChores(node, topology, membership, shards);
         this.damage = new DamageRepair(node, shards);
@@ -168,6 +171,15 @@ public final class WholeNode implements NodeServices {
 
     public ReplacementKeeper replacements() {
         return replacements;
+    }
+
+    /** @param waitAfterCleanStop see {@link DiskRemoval#WAIT_AFTER_CLEAN_STOP} */
+    public DiskRemoval diskRemoval(Duration waitAfterCleanStop) {
+        return new DiskRemoval(new Gossiped(), waitAfterCleanStop);
+    }
+
+    CleanStops cleanStops() {
+        return cleanStops;
     }
 
     public Autoscaling autoscaling() {
@@ -273,6 +285,11 @@ public final class WholeNode implements NodeServices {
     void onPeerRequest(NodeId from, PeerRequest request, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.AskDisk && state.servesPeer(node, from)) {
             diskPoll.answer(answer);
+        } else if (request instanceof PeerRequest.CatchUp catchUp && state.servesPeer(node, from)) {
+            catchUpPoll.answer(catchUp, answer);
+        } else if (request instanceof PeerRequest.CleanStop stop && state.servesPeer(node, from)) {
+            cleanStops.heard(from, stop);
+            answer.accept(PeerReply.Pong.INSTANCE);
         } else if (request instanceof PeerRequest.OfMembership ofMembership && state.servesPeer(node, from)) {
             membership.onPeerRequest(from, ofMembership, answer);
         } else if (!topology.onPeerRequest(from, request, answer)) {
@@ -430,8 +447,31 @@ public final class WholeNode implements NodeServices {
         }
     }
 
-    /** What gossip says about the members, for their replacement. */
-    private final class Gossiped implements ReplacementKeeper.Members {
+    /** What gossip says about the members, for their replacement and the removal of their disks. */
+    private final class Gossiped implements ReplacementKeeper.Members, DiskRemoval.Cluster {
+        @Override
+        public RingState ring() {
+            return node.ring().state();
+        }
+
+        @Override
+        public List<Bucket> buckets() {
+            return replacements.buckets();
+        }
+
+        @Override
+        public Duration downTime(NodeId member) {
+            return replacements.silenceOf(member);
+        }
+
+        @Override
+        public void ask(
+                List<NodeId> members,
+                PeerRequest.CatchUp request,
+                Consumer<SortedMap<NodeId, PeerReply.CatchUpReport>> then) {
+            catchUpPoll.ask(members, request, then);
+        }
+
         @Override
         public SortedMap<NodeId, MemberHealth> health() {
             SortedMap<NodeId, MemberHealth> all = new TreeMap<>();

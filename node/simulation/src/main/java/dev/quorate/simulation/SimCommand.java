@@ -1,6 +1,7 @@
 package dev.quorate.simulation;
 
 import dev.quorate.simulation.plan.AbsencePlans;
+import dev.quorate.simulation.plan.DiskRemovalPlans;
 import dev.quorate.simulation.plan.FeedPlans;
 import dev.quorate.simulation.plan.GivingUpPlans;
 import dev.quorate.simulation.plan.GroupPlans;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfPauses.class,
             SimCommand.OfAbsences.class,
             SimCommand.OfGivingUp.class,
+            SimCommand.OfDiskRemoval.class,
             SimCommand.OfMixed.class,
             SimCommand.OfGroups.class,
             SimCommand.OfSnapshots.class
@@ -280,6 +282,29 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return GivingUpPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim disk-removal}. */
+    @Command(
+            name = "disk-removal",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Run clusters whose disks are destroyed in turn when the nodes allow it, and that must lose no write.")
+    static final class OfDiskRemoval extends SweepCommand {
+        OfDiskRemoval() {
+            super("sim disk-removal", List.of("members_", "sim_disks_destroyed", "hints_delivered"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return DiskRemovalPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return DiskRemovalPlans.plan(seed, mostLoops);
         }
     }
 

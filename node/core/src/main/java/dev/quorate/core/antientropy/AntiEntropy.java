@@ -43,6 +43,9 @@ public final class AntiEntropy {
 
     private static final int MAX_DOUBLINGS = 20;
 
+    /** Of all loops together. The node serves no clients any more. */
+    private static final int MAX_SESSIONS_OF_A_STOP = 64;
+
     // A busy node keeps these shares of its rates. Reads wait for a recovery, but not for a repair.
     private static final double RECOVERY_SHARE = 0.25;
     private static final double REPAIR_SHARE = 0.1;
@@ -66,6 +69,7 @@ public final class AntiEntropy {
     private final Metrics.Counter compared;
     private final Metrics.Counter pulled;
     private final Metrics.Counter pushed;
+    private int sessions;
     private int underWay;
     private boolean started;
 
@@ -84,6 +88,7 @@ public final class AntiEntropy {
             ToLongFunction<NodeId> hintBacklog) {
         this.side = new ExchangeSide(
                 local, new SharedTree(local), new SlotTurns(local, config.settle()), replicaSide, config, throttle);
+        this.sessions = config.sessions();
         this.local = local;
         this.node = local.node();
         this.hintsBeginAfter = hintsBeginAfter;
@@ -164,6 +169,9 @@ public final class AntiEntropy {
                 }
                 peers.put(id, added);
             } else {
+                if (!known.shared.equals(slots)) {
+                    known.sharedSincePeriod = mark();
+                }
                 known.shared = slots;
                 if (known.readsWait()) {
                     known.soon();
@@ -229,6 +237,42 @@ public final class AntiEntropy {
         return begun;
     }
 
+    /** Stands for the records that this node has now. */
+    public long mark() {
+        return local.loneWrites().period();
+    }
+
+    /**
+     * Begins the exchanges that bring all other owners but {@code except} the records from before the mark. Returns one that is not complete, as a clause;
+     * empty if all are, and no record was refused in them.
+     */
+    public String exchangeAfter(long mark, @Nullable NodeId except) {
+        String pending = "";
+        for (Partner peer : peers.values()) {
+            long needed = Math.max(mark, peer.sharedSincePeriod);
+            if (peer.id.equals(except) || node.ring().state().isVacant(peer.id) || peer.periodDelivered >= needed) {
+                continue;
+            }
+            // A refused exchange keeps its pauses after the first time.
+            if (peer.hurriedForPeriod < needed || (peer.exchange == null && peer.problem.isEmpty())) {
+                peer.hurriedForPeriod = needed;
+                peer.hurry();
+            }
+            String problem = started ? peer.problem : "anti-entropy is turned off";
+            pending = node.self() + " has not completed an exchange with " + peer.id
+                    + (problem.isEmpty() ? "" : " (" + problem + ")");
+        }
+        return pending;
+    }
+
+    /** For a node that stops, and has only seconds: brings all other owners the records from before the mark, and drops the note of lone writes then. */
+    public void handOver(long mark) {
+        sessions = Math.max(sessions, MAX_SESSIONS_OF_A_STOP);
+        exchangeAfter(mark, null);
+        beginDue();
+        reportDelivery();
+    }
+
     /**
      * Copies all records of a slot to the peer that receives it. Records that only the peer has come here as well.
      * Begins at once, whatever else is under way.
@@ -277,7 +321,7 @@ public final class AntiEntropy {
 
     /** The peer that has waited longest goes first, so that none waits for ever. */
     private void beginDue() {
-        while (underWay < local.range().share(side.config().sessions())) {
+        while (underWay < local.range().share(sessions)) {
             Partner first = null;
             for (Partner peer : peers.values()) {
                 if (peer.isDue() && (first == null || peer.nextAtNanos - first.nextAtNanos < 0)) {
@@ -337,6 +381,9 @@ public final class AntiEntropy {
         // The last period of lone writes that the present exchange brings to the peer, and that the peer has.
         private long periodUnderWay;
         private long periodDelivered;
+        // Exchanges of earlier periods were about other slots.
+        private long sharedSincePeriod;
+        private long hurriedForPeriod;
         private long completeAtNanos;
         private long exchanges;
         private long comparedKeys;
@@ -374,6 +421,14 @@ public final class AntiEntropy {
         void soon() {
             nextAtNanos = node.clock().nanos();
             onceMore = exchange != null;
+        }
+
+        /** As {@link #soon}, without waiting for hints. A peer that is due already keeps its place in the queue. */
+        void hurry() {
+            if (exchange != null || nextAtNanos - node.clock().nanos() > 0) {
+                soon();
+            }
+            hintWait.end();
         }
 
         /**

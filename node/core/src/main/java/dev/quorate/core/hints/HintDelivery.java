@@ -17,8 +17,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +85,7 @@ public final class HintDelivery {
     private final HintCounters counters;
     private final HintIntake intake;
     private final SortedMap<NodeId, Target> targets = new TreeMap<>();
+    private final DeliveryMarks marks = new DeliveryMarks();
     // The owner that is next when there is room for another pass, so that owners with low numbers do not take all
     // turns.
     private NodeId turn = new NodeId(1);
@@ -173,6 +176,33 @@ public final class HintDelivery {
         }
     }
 
+    /** Stands for the hints that wait now. */
+    public long mark() {
+        Set<NodeId> waiting = new TreeSet<>(local.records().hints().backlogs().keySet());
+        // A pass under way may have emptied its backlog by giving the hints to other owners.
+        waiting.addAll(targets.keySet());
+        return marks.mark(waiting);
+    }
+
+    /** Names an owner that may still lack a hint from before the mark, as a clause; empty if there is none but {@code except}. */
+    public String undeliveredBefore(long mark, @Nullable NodeId except) {
+        forgetDrained();
+        for (NodeId owner : marks.behind(mark)) {
+            if (!owner.equals(except)) {
+                return node.self() + " has not delivered its hints for " + owner + " ("
+                        + describe(target(owner), node.peers().reachable(owner)) + ")";
+            }
+        }
+        return "";
+    }
+
+    private void forgetDrained() {
+        marks.owners().stream()
+                .filter(owner ->
+                        isIdle(owner) && local.records().hints().backlog(owner).keys() == 0)
+                .forEach(marks::drained);
+    }
+
     /**
      * Drops the hints for an owner, after the pass under way, if there is one: two at a time would count hints twice.
      * Writes of which only this node has a copy are lost.
@@ -234,6 +264,7 @@ public final class HintDelivery {
         node.timers().after(TICK, this::tick);
         SortedMap<NodeId, HintTable.Backlog> backlogs = local.records().hints().backlogs();
         targets.keySet().removeIf(owner -> !backlogs.containsKey(owner) && isIdle(owner));
+        forgetDrained();
         NodeId first = turn;
         backlogs.tailMap(first).forEach(this::look);
         backlogs.headMap(first).forEach(this::look);
@@ -301,6 +332,7 @@ public final class HintDelivery {
                 local, config, throttle, counters, owner, purpose, target.unmergeable, ended -> over(target, ended));
         target.pass = pass;
         passes++;
+        marks.passBegins(owner);
         pass.start();
     }
 
@@ -313,6 +345,12 @@ public final class HintDelivery {
             if (ended.problem().isEmpty()) {
                 local.records().hints().noneIsOlder(ended.owner(), ended.oldestLeft());
             }
+        }
+        if (ended.reroutedAny()) {
+            marks.rerouted(ended.owner(), local.records().hints().backlogs().keySet());
+        }
+        if (ended.leftNone() && ended.purpose() != HintPass.Purpose.PURGE) {
+            marks.delivered(ended.owner());
         }
         if (target.pass == ended) {
             target.pass = null;

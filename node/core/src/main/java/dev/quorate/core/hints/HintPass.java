@@ -76,6 +76,8 @@ final class HintPass {
     private boolean paused;
     private boolean filling;
     private boolean stopped;
+    private boolean leftAny;
+    private boolean reroutedAny;
     private long done;
     private long oldestLeft;
     private String problem = "";
@@ -132,6 +134,15 @@ final class HintPass {
     /** Whether the owner accepted only deletions. */
     boolean ownerIsFull() {
         return ownerIsFull;
+    }
+
+    /** Whether every hint that waited when the pass began has reached the owner, or has become a hint for other owners. */
+    boolean leftNone() {
+        return !stopped && !leftAny;
+    }
+
+    boolean reroutedAny() {
+        return reroutedAny;
     }
 
     String describe() {
@@ -225,6 +236,8 @@ final class HintPass {
                 if (purpose != Purpose.DELIVER || mayBeTaken(record)) {
                     underWay++;
                     begin(record.hash());
+                } else {
+                    leftAny = true;
                 }
             }
             filling = false;
@@ -278,6 +291,7 @@ final class HintPass {
         VersionedObject sent = record.object();
         boolean deletion = local.lifetimes().isDeletion(record.key(), sent);
         if (ownerIsFull && !deletion) {
+            leftAny = true;
             ended();
             return;
         }
@@ -293,6 +307,7 @@ final class HintPass {
                     return;
                 }
                 counters.failed().increment();
+                leftAny = true;
                 if (reply.refusal() == PeerReply.Refusal.RECORD_TOO_LARGE) {
                     unmergeable.add(hash, record.size());
                 } else if (reply.refusal() == PeerReply.Refusal.STORAGE_FULL && !deletion) {
@@ -341,6 +356,7 @@ final class HintPass {
         if (!accepted) {
             // This hint was not checked, so its age does not matter.
             oldestLeft = Long.MIN_VALUE;
+            leftAny = true;
             ended();
         }
     }
@@ -377,10 +393,12 @@ final class HintPass {
         if (lookup instanceof Lookup.Damaged) {
             if (ownership.mayOwn(ownership.slot(hash))) {
                 // The record is restored from other owners at its next read; then its hint is dropped here.
+                leftAny = true;
                 return;
             }
             count(local.records().replaceDamaged(hash, null), counters.lost());
         } else if (lookup instanceof Lookup.Found found && found.record().hintFor(owner) != null) {
+            leftAny = true;
             return;
         }
         count(local.records().hints().forget(owner, hash), null);
@@ -404,7 +422,7 @@ final class HintPass {
                 && !ownership.isLeaving()
                 && !node.ring().state().isVacant(owner);
         if (row.isEmpty() || inTime && !owner.equals(node.self())) {
-            oldestLeft = Math.min(oldestLeft, hint.sinceHybridTime());
+            keep(hint);
             return;
         }
         StoredRecord rerouted = without;
@@ -418,10 +436,16 @@ final class HintPass {
             }
         }
         if (!needsAnother || !rerouted.hints().isEmpty()) {
+            reroutedAny |= needsAnother;
             keepWithout(hash, held, rerouted, counters.rerouted());
         } else {
-            oldestLeft = Math.min(oldestLeft, hint.sinceHybridTime());
+            keep(hint);
         }
+    }
+
+    private void keep(Hint hint) {
+        oldestLeft = Math.min(oldestLeft, hint.sinceHybridTime());
+        leftAny = true;
     }
 
     private long oldest() {

@@ -121,6 +121,12 @@ public final class Membership implements PeerCalls.Verdicts {
         return index < 0 ? 0 : view.announcement(index).ring();
     }
 
+    /** The last one that this node knows. */
+    public long heartbeatOf(NodeId member) {
+        int index = members.indexOf(member);
+        return index < 0 ? Heartbeat.NEVER : view.heartbeat(index);
+    }
+
     /** Whether the member has announced that its disk hangs. */
     public boolean diskHangs(NodeId member) {
         Work work = workOf(member);

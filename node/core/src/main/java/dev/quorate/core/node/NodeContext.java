@@ -17,6 +17,11 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +80,31 @@ public record NodeContext(
                 once.remove().accept(reply);
             }
         });
+    }
+
+    /** As {@link #ask}, for several nodes at once. {@code then} is called once, and lacks those that gave no answer. */
+    public void askAll(
+            List<NodeId> nodes,
+            OwnNode own,
+            PeerRequest request,
+            Duration timeout,
+            Consumer<SortedMap<NodeId, PeerReply>> then) {
+        SortedSet<NodeId> outstanding = new TreeSet<>(nodes);
+        SortedMap<NodeId, PeerReply> replies = new TreeMap<>();
+        if (nodes.isEmpty()) {
+            then.accept(replies);
+        }
+        for (NodeId node : nodes) {
+            ask(node, own, request, timeout, reply -> {
+                if (reply != null) {
+                    replies.put(node, reply);
+                }
+                outstanding.remove(node);
+                if (outstanding.isEmpty()) {
+                    then.accept(replies);
+                }
+            });
+        }
     }
 
     /** Zero once the deadline has passed. */

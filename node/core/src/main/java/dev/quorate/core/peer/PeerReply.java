@@ -210,6 +210,17 @@ public sealed interface PeerReply {
      */
     record DiskReport(int log2Slots, List<Integer> refilling, boolean hangs) implements PeerReply {}
 
+    /**
+     * To {@link PeerRequest.CatchUp}.
+     *
+     * @param ringVersion packed
+     * @param heartbeat the last one of the absent member that the receiver knows
+     * @param stoppedCleanly whether the process with the request's heartbeat has sent it a {@link PeerRequest.CleanStop}
+     * @param pending what the step still waits for, as a clause; empty if it is complete
+     */
+    record CatchUpReport(long ringVersion, long heartbeat, boolean stoppedCleanly, String pending)
+            implements PeerReply {}
+
     /** To {@link PeerRequest.CompareRoots}: the slots that differ, ascending. */
     record RootsCompared(List<Integer> differing) implements PeerReply {}
 

@@ -417,6 +417,29 @@ public sealed interface PeerRequest {
         public static final AskDisk INSTANCE = new AskDisk();
     }
 
+    /**
+     * Take a step towards the destruction of an absent member's disk, and report on it. Earlier releases take it for a ping.
+     *
+     * @param absent null for a disk that has never had a member
+     * @param heartbeat its last one, which names this absence
+     */
+    record CatchUp(@Nullable NodeId absent, long heartbeat, Step step) implements OfMembership {
+        /** For a node that is not in the ring, and so never runs again. */
+        public static final long NO_HEARTBEAT = Long.MAX_VALUE;
+
+        /** In this order. */
+        public enum Step {
+            REPORT,
+            /** Deliver the hints that wait at the first such request, except those for the absent member. */
+            DELIVER_HINTS,
+            /** Complete a new exchange with each other owner but the absent member. */
+            EXCHANGE
+        }
+    }
+
+    /** The sender stops, and has no write that only its disk holds. Earlier releases take it for a ping. */
+    record CleanStop(long heartbeat) implements OfMembership {}
+
     /** Ping this member for the sender, which gets no answer from it. */
     record ProbeFor(NodeId target) implements OfMembership {}
 

@@ -83,6 +83,11 @@ public final class LoneWrites {
         }
     }
 
+    /** The present one. An exchange that begins later brings its writes to the peer. */
+    public long period() {
+        return period;
+    }
+
     /** An exchange begins. Returns the last period whose writes it brings to the peer. */
     public long endPeriod() {
         if (periods.size() >= MOST_PERIODS) {

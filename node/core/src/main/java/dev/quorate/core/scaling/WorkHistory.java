@@ -45,6 +45,7 @@ public final class WorkHistory {
     private long steadySinceNanos;
     private long steadySinceSeconds;
     private long demand;
+    private boolean hintsWait;
 
     public WorkHistory(Clock clock) {
         this.clock = clock;
@@ -80,6 +81,11 @@ public final class WorkHistory {
         largestDiskMiB.add(nowNanos, rounded(space.limitBytes() >> 20));
     }
 
+    /** Whether leaves should wait for the hints of this node. */
+    public void hintsWait(boolean now) {
+        hintsWait = now;
+    }
+
     /** Null before the first sample. */
     public @Nullable Work work(ScalingSettings settings) {
         if (minute.isEmpty()) {
@@ -100,7 +106,7 @@ public final class WorkHistory {
                 latePercent(),
                 busiestPercent == 0 ? 0 : last.work().busiestSlot(),
                 busiestPercent,
-                last.hintsWait());
+                hintsWait);
     }
 
     private int latePercent() {

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param operations of clients; {@code late} of them were refused or answered late
  */
-public record WorkSample(WorkMeter.Reading work, long operations, long late, boolean hintsWait) {
+public record WorkSample(WorkMeter.Reading work, long operations, long late) {
     /** The sample of a node, from those of its shards. */
     public static WorkSample sum(List<WorkSample> shards) {
         WorkMeter.Reading busiest = shards.stream()
@@ -19,7 +19,6 @@ public record WorkSample(WorkMeter.Reading work, long operations, long late, boo
         return new WorkSample(
                 new WorkMeter.Reading(units, busiest.busiestSlot(), busiest.busiestUnits()),
                 shards.stream().mapToLong(WorkSample::operations).sum(),
-                shards.stream().mapToLong(WorkSample::late).sum(),
-                shards.stream().anyMatch(WorkSample::hintsWait));
+                shards.stream().mapToLong(WorkSample::late).sum());
     }
 }

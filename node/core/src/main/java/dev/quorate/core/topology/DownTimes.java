@@ -13,7 +13,7 @@ import java.util.function.Function;
  * Counts for how long each member has been the only one that is down (rules.md Y1). It adds up the steps that its caller has really taken, so neither a
  * wrong clock nor a pause of this process adds time. The counts are lost at a restart, which only delays a replacement.
  */
-final class DownTimes {
+public final class DownTimes {
     /** A member that runs for less between its crashes keeps its time (rules.md Y15). */
     private static final Duration PROBATION = Duration.ofMinutes(10);
 
@@ -26,14 +26,21 @@ final class DownTimes {
         }
     }
 
+    private record Silence(long heartbeat, Duration time) {}
+
     private final SortedMap<NodeId, DownTime> counts = new TreeMap<>();
+    private final SortedMap<NodeId, Silence> silences = new TreeMap<>();
 
     /** Call after each step of time. */
-    void add(Duration step, RingState ring, Function<NodeId, MemberHealth> health) {
+    public void add(Duration step, RingState ring, Function<NodeId, MemberHealth> health) {
         List<NodeId> members = ring.withDisks();
         counts.keySet().retainAll(members);
         counts.replaceAll((member, count) -> count.after(step, health.apply(member)));
         counts.values().removeIf(count -> count.healthy.compareTo(PROBATION) >= 0);
+        silences.entrySet()
+                .removeIf(each -> !members.contains(each.getKey())
+                        || each.getValue().heartbeat
+                                != health.apply(each.getKey()).heartbeat());
         List<NodeId> missing =
                 members.stream().filter(id -> !health.apply(id).isAlive()).toList();
         // When a cluster or a zone returns node by node, the last node gets its full time after the last but one.
@@ -41,6 +48,11 @@ final class DownTimes {
             NodeId only = missing.get(0);
             if (health.apply(only).isDown()) {
                 counts.put(only, new DownTime(of(only).plus(step), 0, Duration.ZERO));
+                silences.put(
+                        only,
+                        new Silence(
+                                health.apply(only).heartbeat(),
+                                sinceLastHeartbeat(only).plus(step)));
             }
         }
     }
@@ -50,7 +62,14 @@ final class DownTimes {
         return count == null ? Duration.ZERO : count.time;
     }
 
+    /** The part of its time since the member was last heard. A disk is destroyed by this count, since a brief return may bring it new writes. */
+    public Duration sinceLastHeartbeat(NodeId member) {
+        Silence silence = silences.get(member);
+        return silence == null ? Duration.ZERO : silence.time;
+    }
+
     void clear() {
+        silences.clear();
         counts.clear();
     }
 }

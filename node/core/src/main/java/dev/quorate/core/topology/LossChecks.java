@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
@@ -10,6 +11,7 @@ import dev.quorate.core.ring.StagedChange;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the reasons for which a cluster must not give up a member's disk now. Each method returns null if it finds none. Pure. */
@@ -22,6 +24,8 @@ final class LossChecks {
 
     private static final String STATUS = "kvctl cluster status";
     private static final String TRANSFERS = "kvctl cluster transfers";
+    private static final Objection RESTORING =
+            new Objection("the slots of a replaced node are still being restored", TRANSFERS);
 
     private final RingState ring;
     private final List<Bucket> buckets;
@@ -75,6 +79,11 @@ final class LossChecks {
     /** Those that a new machine would not remove. */
     @Nullable
     Objection ofRing(NodeId member) {
+        return ofRing(member, "kvctl cluster replace " + member + " --unsafe");
+    }
+
+    /** @param confirmation the command by which an operator accepts a loss */
+    private @Nullable Objection ofRing(NodeId member, String confirmation) {
         for (Bucket bucket : buckets) {
             // The other owners may then lack an acknowledged write, or the former disk may answer a read alone
             // (rules.md Y2).
@@ -82,20 +91,58 @@ final class LossChecks {
                 return new Objection(
                         "the bucket " + bucket.name() + " has R=" + bucket.r() + " and W=" + bucket.w()
                                 + ", so only an operator may give up a disk",
-                        "kvctl cluster replace " + member + " --unsafe");
+                        confirmation);
             }
         }
         Objection byOperators = ofOperators();
         if (byOperators != null) {
             return byOperators;
         }
-        for (NodeId other : ring.withDisks()) {
-            // Even two that share no row may hold both copies of a sloppy write, one as a hint (rules.md Y3).
-            if (!other.equals(member) && health.apply(other).isDown()) {
+        Objection absent = ofOtherAbsences(member);
+        return absent == null ? ofRows(member) : absent;
+    }
+
+    /** Even two members that share no row may hold both copies of a sloppy write, one as a hint (rules.md Y3). */
+    List<NodeId> othersThan(@Nullable NodeId member) {
+        return ring.withDisks().stream().filter(other -> !other.equals(member)).toList();
+    }
+
+    private @Nullable Objection ofOtherAbsences(@Nullable NodeId member) {
+        for (NodeId other : othersThan(member)) {
+            if (health.apply(other).isDown()) {
                 return new Objection(other + " is down too, and some writes may be only on these nodes", STATUS);
             }
         }
-        return ofRows(member);
+        return null;
+    }
+
+    /**
+     * Against destroying the member's disk. Moves are no obstacle, since they wait for the missing member. Of a disk that the cluster has given up already,
+     * or never had, only the other members matter.
+     */
+    @Nullable
+    Objection ofRemoval(@Nullable NodeId member) {
+        Objection found;
+        if (member != null && ring.withDisks().contains(member)) {
+            found = ofRing(member, "kvctl cluster vacate " + member + " --unsafe");
+            found = found == null ? ofVoters(member) : found;
+        } else {
+            found = ofOtherAbsences(member);
+            found = found == null && !restoring().isEmpty() ? RESTORING : found;
+        }
+        return found == null ? ofMembers(member) : found;
+    }
+
+    /** The other voters must be able to admit its next disk. They are not while a replaced member still has its seat. */
+    private @Nullable Objection ofVoters(NodeId member) {
+        List<NodeId> others = othersThan(member);
+        boolean needsIt = Stream.of(ring.voters(), ring.newVoters())
+                .anyMatch(voters -> voters.contains(member)
+                        && 2 * voters.stream().filter(others::contains).count() <= voters.size());
+        return needsIt
+                ? new Objection(
+                        "the voters have no majority without it; start it, or choose new ones", "kvctl cluster recover")
+                : null;
     }
 
     static boolean stopsReplacements(Bucket bucket) {
@@ -105,30 +152,32 @@ final class LossChecks {
     /** A row has at most one position without its data (rules.md Y4). */
     private @Nullable Objection ofRows(NodeId member) {
         SlotTable table = ring.table();
-        List<Move> restoring = ring.moves().stream()
-                .filter(move -> move.kind() == Move.MoveKind.RECOVER)
-                .toList();
+        List<Move> restoring = restoring();
         if (restoring.stream().anyMatch(move -> table.owns(member, move.slot()))) {
             return new Objection(
                     "the slots of a replaced node cannot be restored without it; start it, or decide yourself",
                     "kvctl cluster replace " + member);
         }
         if (!restoring.isEmpty()) {
-            return new Objection("the slots of a replaced node are still being restored", TRANSFERS);
+            return RESTORING;
         }
         String shared = gate.objectionTo(member);
         return shared == null ? null : new Objection(shared, STATUS);
     }
 
+    private List<Move> restoring() {
+        return ring.moves().stream()
+                .filter(move -> move.kind() == Move.MoveKind.RECOVER)
+                .toList();
+    }
+
     /** Every other member must be known to have all its data. */
     @Nullable
-    Objection ofMembers(NodeId member) {
-        for (NodeId other : ring.withDisks()) {
+    Objection ofMembers(@Nullable NodeId member) {
+        boolean announcesConditions = ring.allows(Feature.VACANCIES);
+        for (NodeId other : othersThan(member)) {
             MemberHealth known = health.apply(other);
-            if (other.equals(member)) {
-                continue;
-            }
-            if (!known.isAlive() || known.condition() == Work.NodeCondition.UNKNOWN) {
+            if (!known.isAlive() || (announcesConditions && known.condition() == Work.NodeCondition.UNKNOWN)) {
                 return new Objection("the state of " + other + " is not known yet", STATUS);
             }
             if (known.condition() == Work.NodeCondition.RECOVERING) {

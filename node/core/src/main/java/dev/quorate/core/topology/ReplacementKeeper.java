@@ -102,11 +102,18 @@ public final class ReplacementKeeper {
         return ring().scaling().replaces() && down > 1 ? down : 0;
     }
 
+    public List<Bucket> buckets() {
+        return planner.buckets(ring());
+    }
+
     /** The buckets whose quorums keep the cluster from replacing any member (rules.md Y2). */
     public List<Bucket> stoppingBuckets() {
-        return planner.buckets(ring()).stream()
-                .filter(LossChecks::stopsReplacements)
-                .toList();
+        return buckets().stream().filter(LossChecks::stopsReplacements).toList();
+    }
+
+    /** See {@link DownTimes#sinceLastHeartbeat}. */
+    public Duration silenceOf(NodeId member) {
+        return downTimes.sinceLastHeartbeat(member);
     }
 
     public void start() {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The edits of one class, from the file with its simple name, so that they follow the class into another package. Blank lines separate the edits. Each
+ * The edits of one class, from the file with its simple name, so that they follow the class into another package. If two classes have that name, the file is in a folder with the name of its package. Blank lines separate the edits. Each
  * line is a comment after {@code #}, or begins with {@code import}, {@code member}, {@code mistake}, {@code find} or {@code replace}, and may be repeated.
  *
  * @param members the lines of fields and methods that the edits need
@@ -42,7 +42,7 @@ record EditFile(Path source, List<String> imports, List<String> members, List<Ed
     }
 
     private static Path sourceOf(Path file, List<Path> sources) {
-        String name = file.getFileName().toString().replace(".txt", ".java");
+        String name = Path.of(FOLDER).relativize(file).toString().replace(".txt", ".java");
         List<Path> found =
                 sources.stream().filter(source -> source.endsWith(name)).toList();
         if (found.size() != 1) {

@@ -54,7 +54,7 @@ public final class MethodRights {
         admin("AutoscaleService", Need.AUDITED, "UpdateAutoscale");
         admin("BucketService", Need.ADMIN, "ListBuckets");
         admin("BucketService", Need.AUDITED, "CreateBucket", "UpdateBucket", "DropBucket");
-        admin("ClusterService", Need.ADMIN, "GetCluster", "GetRing", "GetPlan", "ListTransfers");
+        admin("ClusterService", Need.ADMIN, "GetCluster", "GetRing", "GetPlan", "ListTransfers", "CheckDiskRemoval");
         admin("ClusterService", Need.AUDITED, "StageChange", "CommitPlan", "ClearPlan", "SplitSlots");
         admin("ClusterService", Need.AUDITED, "PauseTransfers", "ResumeTransfers", "LimitTransfers", "CancelMoves");
         admin("ClusterService", Need.AUDITED, "RecoverCluster", "UpgradeCluster", "StageReplicas", "VacateNode");

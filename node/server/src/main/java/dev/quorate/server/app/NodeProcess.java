@@ -91,6 +91,7 @@ public final class NodeProcess implements AutoCloseable {
     private static final Duration LOOP_LIMIT = Duration.ofMinutes(1);
     private static final Duration RING_PATIENCE = Duration.ofSeconds(3);
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
+    private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(25);
     private static final Duration GOODBYE_LIMIT = Duration.ofSeconds(2);
 
     private static final long POLL_MILLIS = 10;
@@ -607,6 +608,9 @@ public final class NodeProcess implements AutoCloseable {
         awaitZero(index -> servers.get(index).kv().openStreams(), GOODBYE_LIMIT);
         clients.forEach(Server::shutdown);
         admin.shutdown();
+        if (rescued.keys() == 0) {
+            announceCleanStop();
+        }
         runOnLoop(snapshotStore::stop);
         rescued.close();
         awaitZero(index -> index == 0 ? core.whole().membership().goodbyesUnderWay() : 0, GOODBYE_LIMIT);
@@ -637,6 +641,15 @@ public final class NodeProcess implements AutoCloseable {
         onEachLoop(index -> adapters.get(index).close());
         loop.stop();
         warmUp.awaitEnd();
+    }
+
+    /** The stop goes on in any case. Without the announcement, a controller only keeps this disk for longer. */
+    private void announceCleanStop() throws InterruptedException {
+        try {
+            await("announce its stop", ANNOUNCEMENT_LIMIT, core::announceCleanStop);
+        } catch (IOException failed) {
+            LOG.warn("{}", failed.getMessage());
+        }
     }
 
     /** Returns when the numbers of all loops are zero or the time is over, with their sum. */

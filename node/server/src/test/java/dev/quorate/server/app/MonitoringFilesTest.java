@@ -89,7 +89,9 @@ class MonitoringFilesTest extends SingleNodeFixture {
     @Test
     void alertsAndDashboardUseOnlyMetricsThatANodePublishes() throws IOException {
         String scrape = scrape();
-        List<String> used = found("(quorate_\\w+)", Files.readString(ALERTS) + Dashboard.json());
+        // ControllerAlertsTest of cli checks the metrics of the controller.
+        List<String> used =
+                found("(quorate_(?!controller_|autoscale_)\\w+)", Files.readString(ALERTS) + Dashboard.json());
         assertThat(used).hasSizeGreaterThan(40).isSubsetOf(found("(?m)^(quorate_\\w+)", scrape));
         assertThat(used).doesNotContainAnyElementsOf(found("# HELP (\\w+) Deprecated", scrape));
     }
@@ -97,7 +99,8 @@ class MonitoringFilesTest extends SingleNodeFixture {
     @Test
     void everyAlertHasANextStepAndACase() throws IOException {
         List<String> alerts = found("- alert: (\\w+)", Files.readString(ALERTS));
-        assertThat(found("next: (kvctl .*)", Files.readString(ALERTS))).hasSameSizeAs(alerts);
+        assertThat(found("next: ((?:kvctl|kubectl) .*)", Files.readString(ALERTS)))
+                .hasSameSizeAs(alerts);
         assertThat(found("alertname: (\\w+)", Files.readString(CASES) + Files.readString(CASES_OF_DAYS)))
                 .hasSameElementsAs(alerts);
     }

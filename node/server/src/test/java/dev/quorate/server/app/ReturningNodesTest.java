@@ -10,6 +10,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
 import dev.quorate.proto.admin.v1.AutoscaleSettings;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalRequest;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse.Outcome;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
@@ -127,6 +130,10 @@ class ReturningNodesTest {
         PutRequest.Builder alone = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("alone"));
         alone.getOptionsBuilder().setW(1);
         outlast(() -> nodes.kv(3).put(alone.build()));
+        assertThat(ownDiskOf(3, MemberStatus.MEMBER_STATUS_REMOVED)).isEqualTo(Outcome.OUTCOME_BLOCKED);
+        assertThat(ownDiskOf(3, MemberStatus.MEMBER_STATUS_LEFT))
+                .as("a leave hands them over")
+                .isEqualTo(Outcome.OUTCOME_SAFE);
         nodes.stop(3);
         nodes.startNode(1);
         nodes.startNode(2);
@@ -137,6 +144,43 @@ class ReturningNodesTest {
         Files.move(folder.resolve("n3/data/rescued"), folder.resolve("n1/data/rescued"));
         nodes.startNode(1);
         assertThat(view().getRescuedKeys()).isOne();
+        assertThat(ownDiskOf(1, MemberStatus.MEMBER_STATUS_LEFT)).isEqualTo(Outcome.OUTCOME_BLOCKED);
+    }
+
+    @Test
+    void aNodeThatStopsPassesOnItsWritesAndItsDiskMayGoAfterAShortWait() throws Exception {
+        start(3);
+        AutoscaleSettings.Builder settings = AutoscaleSettings.newBuilder().setReplaceAfter(Durations.fromHours(2));
+        awaitNodes().ignoreExceptions().until(() -> update(settings));
+        awaitNodes().until(() -> member(3).getRingVersion() == view().getRingVersion());
+        assertThat(checkDisk("n3").getReason()).isEqualTo("n3 is not DOWN");
+        assertThatThrownBy(() -> checkDisk("three")).hasMessageContaining("INVALID_ARGUMENT");
+        PutRequest.Builder alone = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("alone"));
+        alone.getOptionsBuilder().setW(1);
+        outlast(() -> nodes.kv(3).put(alone.build()));
+
+        nodes.stop(3);
+        CheckDiskRemovalResponse waiting = awaitNodes().until(() -> checkDisk("n3"), verdict -> verdict.hasTimeLeft());
+        assertThat(waiting.getReason()).isEqualTo("n3 has stopped in good order");
+        assertThat(waiting.getTimeLeft().getSeconds()).isBetween(1L, 120L);
+
+        awaitNodes().ignoreExceptions().until(() -> update(settings.setReplaceAfter(Durations.fromSeconds(1))));
+        awaitNodes().until(() -> checkDisk("n3").getOutcome() == Outcome.OUTCOME_SAFE);
+    }
+
+    private CheckDiskRemovalResponse checkDisk(String node) {
+        return cluster()
+                .checkDiskRemoval(
+                        CheckDiskRemovalRequest.newBuilder().setNode(node).build());
+    }
+
+    private Outcome ownDiskOf(int number, MemberStatus status) {
+        return ClusterServiceGrpc.newBlockingStub(nodes.admin(number))
+                .withWaitForReady()
+                .checkDiskRemoval(CheckDiskRemovalRequest.newBuilder()
+                        .setOwnStatus(status)
+                        .build())
+                .getOutcome();
     }
 
     /** On a starved machine, the start may be complete before a peer has answered. */

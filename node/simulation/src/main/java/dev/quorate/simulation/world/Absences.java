@@ -151,12 +151,16 @@ final class Absences {
             if (ring.isActive(machine.number()) && noticesRefusal(machine)) {
                 room.stop(process);
                 setAside.add(machine.disk());
-                room.replaceDisk(machine, new SimDisk(), otherOwners);
-                room.end(machine, 1, false);
-                emptyDisks.put(machine.number(), machine.disk());
-                newDisks.join(machine, "next-disk-" + ++disks, disks);
+                joinWithEmptyDisk(machine);
             }
         }
+    }
+
+    void joinWithEmptyDisk(SimMachine machine) {
+        room.replaceDisk(machine, new SimDisk(), otherOwners);
+        room.end(machine, 1, false);
+        emptyDisks.put(machine.number(), machine.disk());
+        newDisks.join(machine, "next-disk-" + ++disks, disks);
     }
 
     /** Whether the machine runs, and finds out at this look that the cluster has given it up. */

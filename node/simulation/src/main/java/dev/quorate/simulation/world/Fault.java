@@ -140,6 +140,8 @@ public record Fault(
         /** One machine after the other restarts with an empty directory, and refills slowly. One that is not admitted gets its disk back when the fault ends. */
         WRONG_MOUNTS,
         /** If the cluster removes the machine's node, it returns under a new id. The machine {@code other} stands for it then, and is off before. */
-        RETURN
+        RETURN,
+        /** One machine after the other is drained or dies, and its disk is destroyed when the nodes allow that. The intensity is the share of deaths. */
+        POOL_UPGRADE
     }
 }

@@ -71,6 +71,7 @@ final class Faults {
     private final RedundantDisks redundantDisks;
     private final SimLines lines;
     private final int cluster;
+    private final SimMetrics metrics;
     private final Situations situations;
     // Other owners with which a node on an empty disk completes exchanges before it answers reads.
     private final int consultedWhenEmpty;
@@ -85,7 +86,9 @@ final class Faults {
             AgreedRing ring,
             RedundantDisks redundantDisks,
             SimLines lines,
+            SimMetrics metrics,
             Situations situations) {
+        this.metrics = metrics;
         this.world = world;
         this.setup = settings.setup();
         this.deployment = settings.deployment();
@@ -200,6 +203,7 @@ final class Faults {
             case RETURN -> returns.add(ReturningMachine.watch(world, calendar, room, ring, absences, fault));
             case CRASH_LOOP -> absences.crashAgainAndAgain(machine, fault);
             case WRONG_MOUNTS -> new WrongMounts(world, calendar, room, ring, absences, fault).begin(machine);
+            case POOL_UPGRADE -> new PoolUpgrade(world, calendar, room, ring, absences, metrics, fault).drain(machine);
             case CROWDED_DISKS -> {
                 room.crowdDisks(true);
                 calendar.later(fault, () -> room.crowdDisks(false));

@@ -54,7 +54,7 @@ public final class SimCluster implements FaultyPaths.Host {
         this.room = new MachineRoom(world, settings, subject, network, ring, lines, metrics, situations);
         ChaosCalendar calendar = new ChaosCalendar(world);
         RedundantDisks disks = new RedundantDisks(settings, room, metrics);
-        this.faults = new Faults(world, settings, calendar, room, network, ring, disks, lines, situations);
+        this.faults = new Faults(world, settings, calendar, room, network, ring, disks, lines, metrics, situations);
         this.operator = new SimOperator(
                 world, calendar, room, ring, situations, lines, settings.spec().number());
         room.onCommit(faults::committing);

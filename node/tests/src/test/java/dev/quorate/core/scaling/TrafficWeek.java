@@ -156,9 +156,7 @@ final class TrafficWeek implements Clock {
         boolean changing = WorkHistory.isChanging(ring);
         asked.forEach((node, load) -> {
             long units = Math.round(load / Math.max(1, busiest) * CAPACITY * TICK);
-            histories
-                    .get(node)
-                    .add(new WorkSample(new WorkMeter.Reading(units, 0, 0), 0, 0, false), new Storage.Space(0, 0));
+            histories.get(node).add(new WorkSample(new WorkMeter.Reading(units, 0, 0), 0, 0), new Storage.Space(0, 0));
             if (changing) {
                 histories.get(node).unsettle();
             }

@@ -26,7 +26,7 @@ final class WorkHistoryTest implements Clock {
         for (int i = 0; i < samples; i++) {
             seconds += 10;
             history.add(
-                    new WorkSample(new WorkMeter.Reading(10 * unitsPerSecond, 0, 0), 100, 7, false),
+                    new WorkSample(new WorkMeter.Reading(10 * unitsPerSecond, 0, 0), 100, 7),
                     new Storage.Space(64 << 20, diskMiB << 20));
         }
         return history.work(ScalingSettings.DEFAULTS);

@@ -39,6 +39,9 @@ public final class AutoscaleGrpcService extends AutoscaleServiceGrpc.AutoscaleSe
                 observer,
                 ScalingCodec.decision(whole.autoscaling().decision())
                         .addAllExplanation(ring.scaling().replaces() ? stoppedReplacements() : List.of())
+                        .addAllOverdue(whole.replacements().overdue().stream()
+                                .map(outlook -> outlook.member().toString())
+                                .toList())
                         .setNode(self.toString())
                         .setRingVersion(ring.version().packed())
                         .setSettings(ScalingCodec.settings(ring.scaling(), nowSeconds()))

@@ -24,6 +24,8 @@ import dev.quorate.core.topology.Topology;
 import dev.quorate.core.transfer.TransferStatus;
 import dev.quorate.proto.admin.v1.CancelMovesRequest;
 import dev.quorate.proto.admin.v1.CancelMovesResponse;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalRequest;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
 import dev.quorate.proto.admin.v1.ClearPlanRequest;
 import dev.quorate.proto.admin.v1.ClearPlanResponse;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
@@ -604,5 +606,10 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         core.whole()
                 .replacements()
                 .vacate(node, request.getUnsafe(), Answers.patience(), Answers.onceCommitted(observer, response));
+    }
+
+    @Override
+    public void checkDiskRemoval(CheckDiskRemovalRequest request, StreamObserver<CheckDiskRemovalResponse> observer) {
+        new DiskRemovalCall(cluster.node(), core, rescuedKeys).answer(request, observer);
     }
 }

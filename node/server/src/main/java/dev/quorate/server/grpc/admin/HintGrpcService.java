@@ -41,6 +41,7 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
 
     private ListHintsResponse response(List<HintStatus> backlogs) {
         ListHintsResponse.Builder response = ListHintsResponse.newBuilder().setNode(self.toString());
+        List<NodeId> worthWaiting = core.whole().autoscaling().hintsWorthWaitingFor(backlogs);
         for (HintStatus status : backlogs) {
             response.addBacklogs(HintBacklog.newBuilder()
                     .setOwner(status.owner().toString())
@@ -48,6 +49,7 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
                     .setBytes(status.bytes())
                     .setSince(ProtoValues.timestamp(status.sinceMillis()))
                     .setReachable(status.reachable())
+                    .setWorthWaiting(worthWaiting.contains(status.owner()))
                     .setState(status.state()));
         }
         return response.build();

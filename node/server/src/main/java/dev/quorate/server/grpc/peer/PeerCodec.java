@@ -87,6 +87,10 @@ final class PeerCodec {
             operation.setPing(Ping.getDefaultInstance());
         } else if (request instanceof PeerRequest.AskDisk) {
             operation.setPing(Ping.newBuilder().setAboutDisk(true));
+        } else if (request instanceof PeerRequest.CatchUp catchUp) {
+            operation.setPing(PingCodec.encode(catchUp));
+        } else if (request instanceof PeerRequest.CleanStop stop) {
+            operation.setPing(Ping.newBuilder().setCleanStopHeartbeat(stop.heartbeat()));
         } else if (request instanceof PeerRequest.ProbeFor probe) {
             operation.setProbeFor(ProbeFor.newBuilder().setTarget(probe.target().number()));
         } else if (request instanceof PeerRequest.GossipRound gossip) {
@@ -154,7 +158,7 @@ final class PeerCodec {
             case ASK_LINK_BACKLOG ->
                 new PeerRequest.AskLinkBacklog(operation.getAskLinkBacklog().getCluster());
             case ASK_LOAD -> PeerRequest.AskLoad.INSTANCE;
-            case PING -> operation.getPing().getAboutDisk() ? PeerRequest.AskDisk.INSTANCE : PeerRequest.Ping.INSTANCE;
+            case PING -> PingCodec.decode(operation.getPing());
             case PROBE_FOR ->
                 new PeerRequest.ProbeFor(new NodeId(operation.getProbeFor().getTarget()));
             case GOSSIP ->
@@ -217,9 +221,11 @@ final class PeerCodec {
                     .setExpiresAt(credits.expiresAtHybridTime())
                     .setRetryAfterMillis((int) credits.retryAfter().toMillis()));
         } else if (reply instanceof PeerReply.Pong pong) {
-            answer.setPong(PongCodec.encode(pong));
+            answer.setPong(PingCodec.encode(pong));
         } else if (reply instanceof PeerReply.DiskReport report) {
-            answer.setPong(PongCodec.encode(report));
+            answer.setPong(PingCodec.encode(report));
+        } else if (reply instanceof PeerReply.CatchUpReport report) {
+            answer.setPong(PingCodec.encode(report));
         } else if (reply instanceof PeerReply.LoadReported reported) {
             answer.setLoadReported(ProtoValues.wrap(reported.load()));
         } else if (reply instanceof PeerReply.Probed probed) {
@@ -280,7 +286,7 @@ final class PeerCodec {
                         credits.getExpiresAt(),
                         Duration.ofMillis(notNegative(credits.getRetryAfterMillis())));
             }
-            case PONG -> PongCodec.decode(answer.getPong());
+            case PONG -> PingCodec.decode(answer.getPong());
             case LOAD_REPORTED -> new PeerReply.LoadReported(ProtoValues.copyOf(answer.getLoadReported()));
             case PROBED -> new PeerReply.Probed(answer.getProbed().getAnswered());
             case GOSSIP_REPLY ->

@@ -362,7 +362,20 @@ class PeerCodecLawTest {
                         random.nextBoolean(),
                         random.nextBoolean(),
                         1 + random.nextInt(PeerRequest.QueryPage.MAX_ENTRIES));
-            default -> random.nextBoolean() ? PeerRequest.Ping.INSTANCE : PeerRequest.AskDisk.INSTANCE;
+            default -> anyPing(random);
+        };
+    }
+
+    private static PeerRequest anyPing(Random random) {
+        return switch (random.nextInt(4)) {
+            case 0 -> PeerRequest.Ping.INSTANCE;
+            case 1 -> PeerRequest.AskDisk.INSTANCE;
+            case 2 -> new PeerRequest.CleanStop(random.nextInt(2) * 1000L);
+            default ->
+                new PeerRequest.CatchUp(
+                        random.nextBoolean() ? null : new NodeId(3),
+                        random.nextBoolean() ? PeerRequest.CatchUp.NO_HEARTBEAT : random.nextInt(100),
+                        PeerRequest.CatchUp.Step.values()[random.nextInt(3)]);
         };
     }
 
@@ -465,7 +478,10 @@ class PeerCodecLawTest {
                                 ? new PeerReply.Probed(random.nextBoolean())
                                 : new PeerReply.DiskReport(
                                         random.nextInt(12), List.of(random.nextInt(9), 700), random.nextBoolean())
-                        : new PeerReply.LoadReported(Bytes.utf8("load " + random.nextInt(1000)));
+                        : random.nextBoolean()
+                                ? new PeerReply.CatchUpReport(
+                                        random.nextInt(9), random.nextInt(99), random.nextBoolean(), "hints")
+                                : new PeerReply.LoadReported(Bytes.utf8("load " + random.nextInt(1000)));
             case 9 -> new PeerReply.RootsCompared(List.of(random.nextInt(100), 100 + random.nextInt(100)));
             case 10 -> new PeerReply.LeavesCompared(anyLeaves(random));
             case 11 ->
