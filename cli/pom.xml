@@ -24,6 +24,8 @@
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId></dependency>
+    <!-- The model of the chart's controller asks the nodes' own rule whether a disk may go. -->
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><scope>test</scope></dependency>
     <!-- For seeds and planted mistakes. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId><scope>test</scope></dependency>

@@ -26,7 +26,7 @@ import dev.quorate.cli.key.QueryCommand;
 import dev.quorate.cli.key.ScanCommand;
 import dev.quorate.cli.key.SetGroup;
 import dev.quorate.cli.key.WatchCommand;
-import dev.quorate.cli.kubernetes.InstallationCaretaker;
+import dev.quorate.cli.kubernetes.ChartInstallation;
 import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.node.NodeGroup;
 import dev.quorate.cli.redis.RedisCommand;
@@ -323,7 +323,7 @@ public final class Kvctl {
         @Override
         public <K> K create(Class<K> type) throws Exception {
             return type == AutoscaleRunCommand.class
-                    ? type.cast(new AutoscaleRunCommand(LocalMachines::new, InstallationCaretaker.opener(Kvctl::run)))
+                    ? type.cast(new AutoscaleRunCommand(LocalMachines::new, ChartInstallation.opener(Kvctl::run)))
                     : CommandLine.defaultFactory().create(type);
         }
     }

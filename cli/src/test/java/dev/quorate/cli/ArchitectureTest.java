@@ -27,6 +27,7 @@ class ArchitectureTest {
             Set.of("local"),
             Set.of("connect", "program"),
             Set.of("rows", "machines", "cluster", "cert", "hints", "redis"),
+            Set.of("reconcile"),
             Set.of("bulk", "link", "node", "top", "autoscale"),
             Set.of("key", "repair", "user"),
             Set.of("bucket", "kubernetes"),

@@ -9,6 +9,9 @@ import dev.quorate.cli.machines.CommandMachines;
 import dev.quorate.cli.machines.KubernetesApi;
 import dev.quorate.cli.machines.KubernetesMachines;
 import dev.quorate.cli.machines.Machines;
+import dev.quorate.cli.reconcile.ControllerMetrics;
+import dev.quorate.cli.reconcile.Event;
+import dev.quorate.cli.reconcile.Reconciler;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -20,13 +23,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs the {@link Controller} until the process is ended. */
+/** Runs the autoscaler, and with it the controller of an installation, until the process is ended. */
 @Command(
         name = "run",
         description = "Get and release machines, and let their nodes join and leave, as 'autoscale status' says.",
@@ -126,10 +130,10 @@ public final class AutoscaleRunCommand extends KvctlCommand {
     private @Nullable Path program;
 
     private final FolderMachines.Opener localMachines;
-    private final Caretaker.Opener caretakers;
+    private final ManagedInstallation.Opener installations;
 
-    public AutoscaleRunCommand(FolderMachines.Opener localMachines, Caretaker.Opener caretakers) {
-        this.caretakers = caretakers;
+    public AutoscaleRunCommand(FolderMachines.Opener localMachines, ManagedInstallation.Opener installations) {
+        this.installations = installations;
         this.localMachines = localMachines;
     }
 
@@ -157,8 +161,8 @@ public final class AutoscaleRunCommand extends KvctlCommand {
             CommandFailure.require(
                     statefulSets.isEmpty(), "--installation names the StatefulSets: leave out --statefulset");
             Path file = terminal().workingDirectory().resolve(installation);
-            try (Caretaker caretaker = caretakers.open(file, api(), options(), act)) {
-                return control(caretaker.machines(), caretaker::seeds, () -> true, caretaker);
+            try (ManagedInstallation managed = installations.open(file, api(), options())) {
+                return control(managed.machines(), managed::seeds, () -> true, managed);
             }
         }
         Machines machines = provider == Provider.kubernetes ? kubernetes() : command();
@@ -186,25 +190,33 @@ public final class AutoscaleRunCommand extends KvctlCommand {
 
     /** @param exists false once the cluster is deleted */
     private ExitCode control(
-            Machines machines, Supplier<List<Endpoint>> seeds, BooleanSupplier exists, @Nullable Caretaker caretaker)
+            Machines machines,
+            Supplier<List<Endpoint>> seeds,
+            BooleanSupplier exists,
+            @Nullable ManagedInstallation managed)
             throws InterruptedException {
-        Controller.Settings settings = new Controller.Settings(timing.timing(), datacenter, act);
+        ScalingController.Settings settings = new ScalingController.Settings(timing.timing(), datacenter);
         boolean json = options().json();
+        Consumer<Event> log = event -> log(event, json);
+        ControllerMetrics metrics = new ControllerMetrics();
         try (FollowedCluster cluster = new FollowedCluster(seeds, options().timeout())) {
-            Controller controller =
-                    new Controller(cluster, machines, settings, Instant::now, event -> log(event, json));
-            HttpServer server = metricsAddress == null ? null : serve(controller.metrics(), metricsAddress);
-            Journal journal = new Journal(event -> log(event, json), controller.metrics()::error);
+            Reconciler<?> scaling = new Reconciler<>(
+                    new ScalingController(cluster, machines, settings, Instant::now, metrics), act, log, metrics);
+            Reconciler<?> ofInstallation =
+                    managed == null ? null : new Reconciler<>(managed.controller(), act, log, metrics);
+            HttpServer server = metricsAddress == null ? null : serve(metrics, metricsAddress);
             try {
-                if (server != null && caretaker != null) {
-                    ControllerMetrics.addReadiness(server, caretaker::isReady);
+                if (server != null && managed != null) {
+                    ControllerMetrics.addReadiness(server, managed::isReady);
                 }
                 if (!act) {
                     say("nothing is changed without --act");
                 }
                 while (exists.getAsBoolean()) {
-                    boolean scales = caretaker == null || caretaker.step(journal);
-                    boolean succeeded = (!scales || controller.step()) && !journal.hasFailed();
+                    boolean succeeded = ofInstallation == null || ofInstallation.reconcile();
+                    if (managed == null || (managed.hasCluster() && (managed.isConfigured() || !act))) {
+                        succeeded &= scaling.reconcile();
+                    }
                     if (once) {
                         return succeeded ? ExitCode.OK : ExitCode.FAILURE;
                     }
@@ -235,7 +247,7 @@ public final class AutoscaleRunCommand extends KvctlCommand {
         }
     }
 
-    private void log(Controller.Event event, boolean json) {
+    private void log(Event event, boolean json) {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         String kind = event.kind().name().toLowerCase(Locale.ROOT);
         if (json) {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.autoscale;
 
+import dev.quorate.cli.cluster.DiskRemovals;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
@@ -8,12 +9,14 @@ import dev.quorate.cli.connect.LostKeysNotice;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
 import dev.quorate.proto.admin.v1.CommitPlanRequest;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanRequest;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.StagedChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +54,7 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
         return cluster;
     }
 
-    /** Another node is first at each step, so one that hangs or is cut off delays only some steps. */
+    /** Another node is first at each round, so one that hangs or is cut off delays only some rounds. */
     private List<Endpoint> endpoints() {
         List<Endpoint> given = seeds.get();
         GetClusterResponse cluster = known;
@@ -60,7 +63,7 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
         }
         Set<Endpoint> all = new LinkedHashSet<>();
         List<Endpoint> owners = cluster.getMembersList().stream()
-                .filter(Look::isNormal)
+                .filter(ObservedState::isNormal)
                 .map(member -> given.get(0).at(member.getClientAddress()))
                 .toList();
         // The given ones last: a name there may lead to nodes that have got other addresses.
@@ -76,7 +79,7 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
     }
 
     private AdminConnection admin() {
-        return Objects.requireNonNull(admin, "a step has begun");
+        return Objects.requireNonNull(admin, "a round has begun");
     }
 
     @Override
@@ -90,9 +93,19 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
     }
 
     @Override
-    public Optional<GetClusterResponse> viewOf(Member member) {
+    public CheckDiskRemovalResponse checkDisk(Member member) {
         try {
-            return Optional.of(admin().callAt(member.getAdminAddress(), Stubs::getCluster));
+            return admin().call(stubs -> DiskRemovals.ask(stubs, member));
+        } catch (CommandFailure failure) {
+            return DiskRemovals.unanswered(failure.text());
+        }
+    }
+
+    @Override
+    public Optional<CheckDiskRemovalResponse> checkOwnDisk(Member member, MemberStatus status) {
+        try {
+            return Optional.of(
+                    admin().callAt(member.getAdminAddress(), stubs -> DiskRemovals.askAboutOwn(stubs, status)));
         } catch (CommandFailure silent) {
             return Optional.empty();
         }

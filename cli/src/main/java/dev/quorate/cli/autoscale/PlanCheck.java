@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Compares a plan with the look that led to it. A plan has all staged changes, and the cluster may have changed since the look. Pure. */
+/** Compares a plan with the observation that led to it. A plan has all staged changes, and the cluster may have changed since then. Pure. */
 final class PlanCheck {
     private static final double FULLEST_DISK = 0.85;
 
     private PlanCheck() {}
 
     /** Why the plan must not be committed; empty if it may. */
-    static Optional<String> objection(Look look, List<StagedChange> asked, GetPlanResponse plan) {
+    static Optional<String> objection(ObservedState observed, List<StagedChange> asked, GetPlanResponse plan) {
         if (plan.getPlanId().isEmpty()) {
             return Optional.of("the changes were made meanwhile");
         }
@@ -31,13 +31,14 @@ final class PlanCheck {
             }
         }
         Map<String, Member> seen = new TreeMap<>();
-        look.cluster().getMembersList().forEach(member -> seen.put(member.getId(), member));
+        observed.cluster().getMembersList().forEach(member -> seen.put(member.getId(), member));
         for (GetPlanResponse.Node node : plan.getNodesList()) {
             Member member = seen.get(node.getId());
             if (member == null || member.getStatus() != node.getStatusBefore()) {
                 return Optional.of(node.getId() + " has changed meanwhile");
             }
-            boolean joins = !Look.isNormal(member) && node.getStatusAfter() == MemberStatus.MEMBER_STATUS_NORMAL;
+            boolean joins =
+                    !ObservedState.isNormal(member) && node.getStatusAfter() == MemberStatus.MEMBER_STATUS_NORMAL;
             if (joins && asked.stream().noneMatch(change -> change.getNode().equals(node.getId()))) {
                 return Optional.of("the plan would give slots to " + node.getId() + " too");
             }

@@ -29,6 +29,7 @@ import picocli.CommandLine.Command;
             DirectChangeCommand.CancelMoves.class,
             DirectChangeCommand.SplitSlots.class,
             DirectChangeCommand.VacateNode.class,
+            CheckDiskCommand.class,
             ClusterUpgradeCommand.class,
             ClusterSecureCommand.class,
             ClusterRecoverCommand.class

@@ -5,12 +5,12 @@ import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.User;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +26,11 @@ record Answers(
         @Nullable Catalog catalog) {
     /**
      * @param ready whether the node has all its data and votes
-     * @param hintsFor the members for which it stores hints
+     * @param hintsFor the members for which it stores hints that a restart should wait for
      */
     record Answer(GetClusterResponse view, boolean ready, List<String> hintsFor) {}
 
-    /**
-     * @param writeQuorums by the name of each bucket
-     * @param rows the sets of members that own a slot together; read only while a claim has lost its machine
-     */
-    record Catalog(
-            Map<String, Integer> writeQuorums, List<User> users, Duration replaceAfter, List<List<String>> rows) {}
+    record Catalog(List<String> buckets, List<User> users) {}
 
     boolean isEmpty() {
         return byPod.isEmpty();
@@ -76,11 +71,20 @@ record Answers(
                 .toList();
     }
 
-    /** The members that are or were on that pod, the latest last. */
-    List<Member> on(String pod) {
-        return view().getMembersList().stream()
-                .filter(member -> podOf(member).equals(pod))
-                .toList();
+    /** The member on that pod, or else the last one that was there. It has no id if there never was one. */
+    Member memberOn(String pod) {
+        return everOn(pod)
+                .reduce((earlier, later) ->
+                        ClusterChanges.takesPart(earlier) && !ClusterChanges.takesPart(later) ? earlier : later)
+                .orElse(Member.getDefaultInstance());
+    }
+
+    boolean hadReplacedMember(String pod) {
+        return everOn(pod).anyMatch(member -> member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED);
+    }
+
+    private Stream<Member> everOn(String pod) {
+        return view().getMembersList().stream().filter(member -> podOf(member).equals(pod));
     }
 
     /** By the address, since an operator can change the host label. */

@@ -4,6 +4,9 @@ import dev.quorate.cli.kubernetes.Resources.Claim;
 import dev.quorate.cli.kubernetes.Resources.Marks;
 import dev.quorate.cli.kubernetes.Resources.Ref;
 import dev.quorate.cli.kubernetes.Resources.StatefulSet;
+import dev.quorate.cli.reconcile.Action;
+import dev.quorate.cli.reconcile.Action.Wait;
+import dev.quorate.cli.reconcile.WaitReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,14 +14,15 @@ import java.util.stream.Stream;
 /** Decides on the CA, the first pods and the cluster. Beside a claim with data it only starts pods. Pure. */
 record Bootstrap(Installation installation, Resources resources, Answers answers) {
     /** For a Secret without a CA. */
-    Task authority() {
+    Action authority() {
         Ref secret = resources.authority().ref();
         if (withData().findAny().isPresent()) {
-            return new Task.Wait(
+            return new Wait(
+                    WaitReason.INSTALLATION,
                     "the claims hold a cluster, but the Secret " + secret.name()
                             + " has no ca.pem. Put the former one there, or a new one from 'kvctl cert ca', which all clients must then get");
         }
-        return new Task.CreateAuthority(secret, "create a CA in the Secret " + secret.name());
+        return new InstallationAction.CreateAuthority(secret, "create a CA in the Secret " + secret.name());
     }
 
     private Stream<Claim> withData() {
@@ -26,7 +30,7 @@ record Bootstrap(Installation installation, Resources resources, Answers answers
     }
 
     /** Never removes a pod: the autoscaler does that when a node has left. */
-    List<Task> pods() {
+    List<Action> pods() {
         boolean isNew = answers.isEmpty() && withData().findAny().isEmpty();
         List<String> needed = answers.isConfirmed()
                 ? answers.owners().stream().map(Answers::podOf).toList()
@@ -34,13 +38,13 @@ record Bootstrap(Installation installation, Resources resources, Answers answers
                         .filter(claim -> !claim.marks().former())
                         .map(Claim::pod)
                         .toList();
-        List<Task> tasks = new ArrayList<>();
+        List<Action> actions = new ArrayList<>();
         for (StatefulSet set : resources.sets()) {
             int replicas = isNew
                     ? set.rack().founders()
                     : needed.stream().mapToInt(set.rack()::replicasWith).max().orElse(0);
             if (replicas > set.replicas()) {
-                tasks.add(new Task.AddPods(
+                actions.add(new InstallationAction.AddPods(
                         set.ref(),
                         replicas,
                         "scale " + set.ref().name() + " to " + replicas
@@ -49,17 +53,22 @@ record Bootstrap(Installation installation, Resources resources, Answers answers
         }
         needed.stream()
                 .filter(pod -> resources.hasData(pod) && resources.setOf(pod).isEmpty())
-                .forEach(pod -> tasks.add(new Task.Wait("the claim of " + pod
-                        + " holds data, but its zone is not in the value 'zones'. Install with the former zones")));
-        return tasks;
+                .forEach(
+                        pod -> actions.add(
+                                new Wait(
+                                        WaitReason.INSTALLATION,
+                                        "the claim of " + pod
+                                                + " holds data, but its zone is not in the value 'zones'. Install with the former zones")));
+        return actions;
     }
 
     /** For an installation in which no node answers as a member. */
-    List<Task> cluster() {
+    List<Action> cluster() {
         Claim used = withData().findFirst().orElse(null);
         if (used != null) {
             String cause = answers.silences().values().stream().findFirst().orElse("no pod runs");
-            return List.of(new Task.Wait(
+            return List.of(new Wait(
+                    WaitReason.INSTALLATION,
                     "the claims hold the cluster " + used.marks().cluster() + ", of which no node answers: " + cause));
         }
         String snapshot = installation.snapshot();
@@ -69,13 +78,14 @@ record Bootstrap(Installation installation, Resources resources, Answers answers
                 .orElse(null);
         if (snapshot.isEmpty() && begun != null) {
             return List.of(
-                    new Task.Wait(
+                    new Wait(
+                            WaitReason.INSTALLATION,
                             "the restore of " + begun.marks().snapshot()
                                     + " has not succeeded. Set restore.snapshot again; for an empty cluster, uninstall and delete the claims"));
         }
-        List<Task> marks = resources.claims().stream()
+        List<Action> marks = resources.claims().stream()
                 .filter(claim -> !claim.marks().snapshot().equals(snapshot))
-                .<Task>map(claim -> new Task.MarkClaim(
+                .<Action>map(claim -> new InstallationAction.MarkClaim(
                         claim.ref(),
                         new Marks("", "", false, false, snapshot),
                         "reserve " + claim.ref().name() + " for the snapshot " + snapshot))
@@ -85,10 +95,12 @@ record Bootstrap(Installation installation, Resources resources, Answers answers
         }
         List<String> pods = resources.wantedPods();
         if (!pods.stream().allMatch(this::runsAsWanted)) {
-            return List.of(new Task.Wait("the cluster is bootstrapped when all " + pods.size() + " pods run"));
+            return List.of(new Wait(
+                    WaitReason.INSTALLATION, "the cluster is bootstrapped when all " + pods.size() + " pods run"));
         }
         String what = snapshot.isEmpty() ? "bootstrap a cluster" : "restore the snapshot " + snapshot;
-        return List.of(new Task.Found(pods.size(), snapshot, what + " on " + pods.size() + " nodes"));
+        return List.of(
+                new InstallationAction.InitCluster(pods.size(), snapshot, what + " on " + pods.size() + " nodes"));
     }
 
     private boolean runsAsWanted(String name) {

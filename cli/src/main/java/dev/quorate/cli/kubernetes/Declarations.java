@@ -3,6 +3,9 @@ package dev.quorate.cli.kubernetes;
 import dev.quorate.cli.kubernetes.Answers.Catalog;
 import dev.quorate.cli.kubernetes.Installation.Account;
 import dev.quorate.cli.kubernetes.Resources.Secret;
+import dev.quorate.cli.reconcile.Action;
+import dev.quorate.cli.reconcile.Action.Wait;
+import dev.quorate.cli.reconcile.WaitReason;
 import dev.quorate.proto.admin.v1.Right;
 import dev.quorate.proto.admin.v1.UpdateUserRequest;
 import dev.quorate.proto.admin.v1.User;
@@ -13,33 +16,39 @@ import java.util.stream.Stream;
 
 /** Decides what a running cluster lacks of the settings, buckets and users in the values. Nothing is ever dropped. Pure. */
 record Declarations(Installation installation, Resources resources, Answers answers) {
-    List<Task> tasks(boolean configured) {
+    List<Action> actions(boolean configured) {
         Catalog catalog = answers.catalog();
         if (catalog == null || !answers.isConfirmed()) {
-            return List.of(new Task.Wait("no majority of the voters answers"));
+            return List.of(new Wait(WaitReason.INSTALLATION, "no majority of the voters answers"));
         }
-        List<Task> tasks = new ArrayList<>();
+        List<Action> actions = new ArrayList<>();
         if (!configured) {
-            tasks.add(new Task.Configure(installation.settings(), "set " + String.join(" ", installation.settings())));
+            actions.add(new InstallationAction.Configure(
+                    installation.settings(), "set " + String.join(" ", installation.settings())));
         }
         installation.buckets().stream()
-                .filter(bucket -> !catalog.writeQuorums().containsKey(bucket.name()))
-                .forEach(bucket -> tasks.add(new Task.CreateBucket(bucket, "create the bucket " + bucket.name())));
-        installation.accounts().forEach(account -> nextFor(account, catalog).ifPresent(tasks::add));
-        answers.owners().forEach(owner -> answers.whyUnready(owner).ifPresent(why -> tasks.add(new Task.Wait(why))));
+                .filter(bucket -> !catalog.buckets().contains(bucket.name()))
+                .forEach(bucket ->
+                        actions.add(new InstallationAction.CreateBucket(bucket, "create the bucket " + bucket.name())));
+        installation.accounts().forEach(account -> nextFor(account, catalog).ifPresent(actions::add));
+        answers.owners()
+                .forEach(owner -> answers.whyUnready(owner)
+                        .ifPresent(why -> actions.add(new Wait(WaitReason.POD, Answers.podOf(owner), why))));
         if (answers.owners().size() < installation.leastNodes()) {
-            tasks.add(new Task.Wait("the cluster has " + answers.owners().size() + " of at least "
-                    + installation.leastNodes() + " nodes"));
+            actions.add(new Wait(
+                    WaitReason.INSTALLATION,
+                    "the cluster has " + answers.owners().size() + " of at least " + installation.leastNodes()
+                            + " nodes"));
         }
-        return tasks;
+        return actions;
     }
 
     /** A token is in its Secret before the cluster gets it, so none is lost when the controller ends in between. */
-    private Optional<Task> nextFor(Account account, Catalog catalog) {
+    private Optional<Action> nextFor(Account account, Catalog catalog) {
         Secret secret = resources.secrets().get(account.secret());
         if (secret == null) {
-            return Optional.of(
-                    new Task.Wait("the Secret " + account.secret() + " does not exist. Apply the chart again"));
+            // The plan creates it.
+            return Optional.empty();
         }
         String certificate = resources.authority().file(Secret.CERTIFICATE);
         List<String> missing = (account.hasPassword()
@@ -48,8 +57,8 @@ record Declarations(Installation installation, Resources resources, Answers answ
                 .filter(file -> secret.file(file).isBlank())
                 .toList();
         if (!missing.isEmpty() || !secret.file(Secret.CERTIFICATE).equals(certificate)) {
-            return Optional.of(
-                    new Task.FillSecret(secret.ref(), certificate, missing, "fill the Secret " + account.secret()));
+            return Optional.of(new InstallationAction.FillSecret(
+                    secret.ref(), certificate, missing, "fill the Secret " + account.secret()));
         }
         User wanted = account.user();
         User present = catalog.users().stream()
@@ -61,12 +70,12 @@ record Declarations(Installation installation, Resources resources, Answers answ
             if (!wasGiven(secret)) {
                 user.addTokensBuilder().setSha256(secret.tokenHash());
             }
-            return Optional.of(new Task.CreateUser(user.build(), "create the user " + wanted.getName()));
+            return Optional.of(new InstallationAction.CreateUser(user.build(), "create the user " + wanted.getName()));
         }
         return rights(wanted, present).or(() -> token(secret, present));
     }
 
-    private static Optional<Task> rights(User wanted, User present) {
+    private static Optional<Action> rights(User wanted, User present) {
         UpdateUserRequest.Builder request = UpdateUserRequest.newBuilder().setName(wanted.getName());
         List<Right> held = present.getRightsList();
         wanted.getRightsList().stream()
@@ -77,25 +86,27 @@ record Declarations(Installation installation, Resources resources, Answers answ
             request.setAdmin(true);
         }
         return !present.getAdmin() && (request.hasAdmin() || request.getGrantedRightsCount() > 0)
-                ? Optional.of(
-                        new Task.Grant(request.build(), "give the user " + wanted.getName() + " its missing rights"))
+                ? Optional.of(new InstallationAction.Grant(
+                        request.build(), "give the user " + wanted.getName() + " its missing rights"))
                 : Optional.empty();
     }
 
     /** A cluster gets each token only once, or a revoked one would return. */
-    private Optional<Task> token(Secret secret, User user) {
+    private Optional<Action> token(Secret secret, User user) {
         String token = "the token in " + secret.ref().name();
         if (user.getTokensList().stream().anyMatch(known -> known.getSha256().equals(secret.tokenHash()))) {
             return wasGiven(secret)
                     ? Optional.empty()
-                    : Optional.of(new Task.MarkSecret(
+                    : Optional.of(new InstallationAction.MarkSecret(
                             secret.ref(), answers.view().getClusterId(), "note that the cluster has " + token));
         }
         return Optional.of(
                 wasGiven(secret)
-                        ? new Task.Wait(
-                                token + " is no longer valid. Remove it from that Secret to get a new one", false)
-                        : new Task.AddToken(
+                        ? new Wait(
+                                WaitReason.TOKEN,
+                                secret.ref().name(),
+                                token + " is no longer valid. Remove it from that Secret to get a new one")
+                        : new InstallationAction.AddToken(
                                 user.getName(), secret.tokenHash(), "give the user " + user.getName() + " " + token));
     }
 

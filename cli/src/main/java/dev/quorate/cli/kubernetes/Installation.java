@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -62,11 +64,22 @@ record Installation(
      * @param leastBytes to which smaller claims are enlarged
      * @param readsNodes whether the controller may read Nodes and PersistentVolumes
      * @param localDrivers the CSI drivers whose volumes end with their machine
+     * @param deletesClaims false to leave that to a person
      */
-    record Volumes(long leastBytes, boolean readsNodes, List<String> localDrivers) {}
+    record Volumes(long leastBytes, boolean readsNodes, List<String> localDrivers, boolean deletesClaims) {}
 
     String authoritySecret() {
         return name + "-ca";
+    }
+
+    /** Those of the selector. */
+    Map<String, String> labels() {
+        Map<String, String> labels = new TreeMap<>();
+        for (String label : selector.split(",", -1)) {
+            String[] parts = label.split("=", 2);
+            labels.put(parts[0], parts[parts.length - 1]);
+        }
+        return labels;
     }
 
     int leastNodes() {
@@ -106,7 +119,11 @@ record Installation(
                         .map(bucket -> new NewBucket(bucket.text("name"), bucket.texts("options")))
                         .toList(),
                 file.each("users").map(Installation::account).toList(),
-                new Volumes(file.bytes("claimSize"), file.isTrue("readsNodes"), file.texts("localDrivers")));
+                new Volumes(
+                        file.bytes("claimSize"),
+                        file.isTrue("readsNodes"),
+                        file.texts("localDrivers"),
+                        !file.isTrue("keepsClaims")));
     }
 
     private static Account account(Fields entry) {

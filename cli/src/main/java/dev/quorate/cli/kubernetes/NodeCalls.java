@@ -1,5 +1,6 @@
 package dev.quorate.cli.kubernetes;
 
+import dev.quorate.cli.cluster.DiskRemovals;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Credentials;
@@ -12,13 +13,13 @@ import dev.quorate.cli.kubernetes.Resources.Secret;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.proto.admin.v1.AddTokenRequest;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
 import dev.quorate.proto.admin.v1.CreateUserRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
-import dev.quorate.proto.admin.v1.GetRingRequest;
-import dev.quorate.proto.admin.v1.GetRingResponse;
 import dev.quorate.proto.admin.v1.HintBacklog;
 import dev.quorate.proto.admin.v1.ListBucketsRequest;
 import dev.quorate.proto.admin.v1.ListHintsRequest;
+import dev.quorate.proto.admin.v1.Member;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ final class NodeCalls implements Closeable {
     private final Installation installation;
     private final String domain;
     private final Duration timeout;
-    private final InstallationCaretaker.Commands commands;
+    private final ChartInstallation.Commands commands;
     private final ExecutorService callers = Executors.newFixedThreadPool(CALLS_AT_ONCE);
     /** A copy of the Secret's CA that only this user can read. A mounted Secret would show it a minute late. */
     private final Path authority;
@@ -53,7 +54,7 @@ final class NodeCalls implements Closeable {
     /** Those that answered last, or else the first one. */
     private List<String> pods = List.of();
 
-    NodeCalls(Installation installation, String namespace, Duration timeout, InstallationCaretaker.Commands commands)
+    NodeCalls(Installation installation, String namespace, Duration timeout, ChartInstallation.Commands commands)
             throws IOException {
         this.installation = installation;
         this.domain = installation.name() + "-nodes." + namespace + ".svc";
@@ -99,12 +100,10 @@ final class NodeCalls implements Closeable {
             }
         }
         pods = byPod.isEmpty() ? List.of(installation.racks().get(0).pod(0)) : List.copyOf(byPod.keySet());
-        boolean withRows = resources.claims().stream()
-                .anyMatch(claim -> !claim.lostMachine().isEmpty());
         Catalog catalog = new Answers(byPod, silences, null)
                 .newest()
-                .map(newest -> ClusterConnection.readOnce(
-                        endpoint(newest.getKey(), ADMIN_PORT), timeout, stubs -> catalog(stubs, withRows)))
+                .map(newest ->
+                        ClusterConnection.readOnce(endpoint(newest.getKey(), ADMIN_PORT), timeout, NodeCalls::catalog))
                 .orElse(null);
         return new Answers(byPod, silences, catalog);
     }
@@ -113,52 +112,63 @@ final class NodeCalls implements Closeable {
         GetClusterResponse view = stubs.getCluster();
         List<String> hintsFor =
                 stubs.hints().listHints(ListHintsRequest.getDefaultInstance()).getBacklogsList().stream()
+                        .filter(backlog -> isWorthWaiting(backlog, view))
                         .map(HintBacklog::getOwner)
                         .toList();
         return new Answer(view, stubs.getNodeStatus().getState().equals("READY"), hintsFor);
     }
 
-    private static Catalog catalog(Stubs stubs, boolean withRows) {
-        Map<String, Integer> writeQuorums = new TreeMap<>();
-        stubs.buckets()
-                .listBuckets(ListBucketsRequest.getDefaultInstance())
-                .getBucketsList()
-                .forEach(bucket ->
-                        writeQuorums.put(bucket.getName(), bucket.getSettings().getW()));
-        GetRingResponse ring = withRows
-                ? stubs.cluster().getRing(GetRingRequest.getDefaultInstance())
-                : GetRingResponse.getDefaultInstance();
-        return new Catalog(
-                writeQuorums,
-                stubs.listUsers().getUsersList(),
-                Duration.ofSeconds(
-                        stubs.getAutoscale().getSettings().getReplaceAfter().getSeconds()),
-                ring.getRowsList().stream()
-                        .map(row -> row.getOwnersList().stream().sorted().toList())
-                        .distinct()
-                        .toList());
+    /** Release 1.3.0 does not say it. Its hints count while the owner has just started, which a heartbeat a second tells. */
+    private static boolean isWorthWaiting(HintBacklog backlog, GetClusterResponse view) {
+        return backlog.hasWorthWaiting()
+                ? backlog.getWorthWaiting()
+                : view.getMembersList().stream()
+                        .anyMatch(member -> member.getId().equals(backlog.getOwner()) && member.getHeartbeat() < 60);
     }
 
-    void perform(Task.OfCluster task) {
-        if (task instanceof Task.Found found) {
+    private static Catalog catalog(Stubs stubs) {
+        List<String> buckets =
+                stubs.buckets().listBuckets(ListBucketsRequest.getDefaultInstance()).getBucketsList().stream()
+                        .map(bucket -> bucket.getName())
+                        .toList();
+        return new Catalog(buckets, stubs.listUsers().getUsersList());
+    }
+
+    /** Asks the first owner that answers, since each node has its own count of a member's time. */
+    CheckDiskRemovalResponse checkDisk(Answers answers, Member member) {
+        String pod = answers.owners().stream()
+                .map(Answers::podOf)
+                .filter(answers.byPod()::containsKey)
+                .findFirst()
+                .orElse(pods.get(0));
+        try {
+            return ClusterConnection.readOnce(
+                    endpoint(pod, ADMIN_PORT), timeout, stubs -> DiskRemovals.ask(stubs, member));
+        } catch (CommandFailure failure) {
+            return DiskRemovals.unanswered(failure.text());
+        }
+    }
+
+    void perform(InstallationAction.OfCluster action) {
+        if (action instanceof InstallationAction.InitCluster found) {
             String source =
                     found.snapshot().isEmpty() ? "--nodes=" + found.nodes() : "--from-snapshot=" + found.snapshot();
             run(List.of("cluster", "init", source), installation.initOptions());
-        } else if (task instanceof Task.Configure configure) {
+        } else if (action instanceof InstallationAction.Configure configure) {
             run(List.of("autoscale", "set"), configure.options());
-        } else if (task instanceof Task.CreateBucket create) {
+        } else if (action instanceof InstallationAction.CreateBucket create) {
             run(
                     List.of("bucket", "create", create.bucket().name()),
                     create.bucket().options());
-        } else if (task instanceof Task.CreateUser create) {
+        } else if (action instanceof InstallationAction.CreateUser create) {
             change(stubs -> stubs.users()
                     .createUser(CreateUserRequest.newBuilder()
                             .setUser(create.user())
                             .build()));
-        } else if (task instanceof Task.Grant grant) {
+        } else if (action instanceof InstallationAction.Grant grant) {
             change(stubs -> stubs.users().updateUser(grant.request()));
         } else {
-            Task.AddToken add = (Task.AddToken) task;
+            InstallationAction.AddToken add = (InstallationAction.AddToken) action;
             change(stubs -> stubs.users()
                     .addToken(AddTokenRequest.newBuilder()
                             .setName(add.user())

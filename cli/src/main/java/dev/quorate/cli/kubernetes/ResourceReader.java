@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads {@link Resources} from the API server. It names no resource version, so no answer comes from an outdated cache. */
@@ -59,18 +60,36 @@ final class ResourceReader {
             sets.add(statefulSet(required(paths.statefulSet(rack.statefulSet())), rack));
         }
         Map<String, Secret> secrets = new TreeMap<>();
+        List<String> unguarded = new ArrayList<>();
         for (Account account : installation.accounts()) {
-            server.get(paths.secret(account.secret()))
-                    .ifPresent(json -> secrets.put(account.secret(), secret(new Fields(json))));
+            readSecret(account.secret(), unguarded).ifPresent(secret -> secrets.put(account.secret(), secret));
         }
-        Secret authority = authority();
+        String name = installation.authoritySecret();
+        Secret authority =
+                authority(readSecret(name, unguarded).orElse(new Secret(new Ref(name, "", ""), Map.of(), "")));
         return new Resources(
                 sets,
                 pods,
                 claims(pods),
                 new Budget(ref(budget), budget.number("spec", "minAvailable")),
                 authority,
-                secrets);
+                secrets,
+                unguarded);
+    }
+
+    /** Adds the name to the list if the Secret is missing or unguarded. */
+    private Optional<Secret> readSecret(String name, List<String> unguarded) throws IOException, InterruptedException {
+        Optional<Fields> found = server.get(paths.secret(name)).map(Fields::new);
+        if (found.filter(secret -> hasAnnotations(secret, Guards.OF_SECRETS)).isEmpty()) {
+            unguarded.add(name);
+        }
+        return found.map(ResourceReader::secret);
+    }
+
+    private static boolean hasAnnotations(Fields object, Map<String, String> annotations) {
+        return annotations.entrySet().stream()
+                .allMatch(each ->
+                        object.text("metadata", "annotations", each.getKey()).equals(each.getValue()));
     }
 
     private Fields required(String path) throws IOException, InterruptedException {
@@ -149,13 +168,12 @@ final class ResourceReader {
     }
 
     /** With the certificates that its key file has now, which an operator may have replaced. */
-    private Secret authority() throws IOException, InterruptedException {
-        Secret secret = secret(required(paths.secret(installation.authoritySecret())));
+    private static Secret authority(Secret secret) throws IOException {
         String key = secret.file(Secret.KEY);
         if (key.isEmpty()) {
             return secret;
         }
-        String source = "the Secret " + installation.authoritySecret();
+        String source = "the Secret " + secret.ref().name();
         Authority authority = Authority.of(source, Pem.parse(source, key.getBytes(StandardCharsets.UTF_8)));
         return new Secret(secret.ref(), Map.of(Secret.KEY, key, Secret.CERTIFICATE, authority.publicPem()), "");
     }
@@ -175,29 +193,52 @@ final class ResourceReader {
         }
         List<Claim> claims = new ArrayList<>();
         for (Fields claim : found) {
-            boolean bound =
-                    claim.text("status", "phase").equals("Bound") && !claim.has("metadata", "deletionTimestamp");
+            Claim.Phase phase = phase(claim);
             boolean inUse = mounted.contains(ref(claim).name());
-            boolean mayBeLost = bound && !inUse && installation.volumes().readsNodes();
+            boolean mayBeLost = phase == Claim.Phase.BOUND
+                    && !inUse
+                    && installation.volumes().readsNodes();
             claims.add(new Claim(
                     ref(claim),
-                    claim.bytes("spec", "resources", "requests", "storage"),
-                    bound,
+                    phase,
+                    size(claim),
                     inUse,
                     mayBeLost ? lostMachine(claim.text("spec", "volumeName")) : "",
-                    marks(claim)));
+                    marks(claim),
+                    isLabelled(claim),
+                    hasAnnotations(claim, Guards.OF_CLAIMS)));
         }
         return claims;
+    }
+
+    private static Claim.Phase phase(Fields claim) {
+        if (claim.has("metadata", "deletionTimestamp")) {
+            return Claim.Phase.TERMINATING;
+        }
+        return claim.text("status", "phase").equals("Bound") ? Claim.Phase.BOUND : Claim.Phase.WITHOUT_VOLUME;
+    }
+
+    private static Claim.Size size(Fields claim) {
+        return new Claim.Size(
+                claim.bytes("spec", "resources", "requests", "storage"),
+                claim.bytes("status", "capacity", "storage"),
+                claim.each("status", "conditions")
+                        .filter(condition -> condition.isTrue("status"))
+                        .map(condition -> (condition.text("type") + " " + condition.text("message")).strip())
+                        .collect(Collectors.joining("; ")));
+    }
+
+    private boolean isLabelled(Fields claim) {
+        return installation.labels().entrySet().stream()
+                .allMatch(label ->
+                        claim.text("metadata", "labels", label.getKey()).equals(label.getValue()));
     }
 
     /** A StatefulSet does not label a claim that somebody has made for it, such as for a retained volume. The labels find those of former zones. */
     private boolean isOurs(Fields claim) {
         String name = ref(claim).name();
-        boolean labelled = Stream.of(installation.selector().split(",", -1))
-                .map(label -> label.split("=", 2))
-                .allMatch(label -> claim.text("metadata", "labels", label[0]).equals(label[1]));
         return name.startsWith(Claim.PREFIX)
-                && (labelled
+                && (isLabelled(claim)
                         || installation.racks().stream()
                                 .anyMatch(rack -> rack.replicasWith(name.substring(Claim.PREFIX.length())) > 0));
     }

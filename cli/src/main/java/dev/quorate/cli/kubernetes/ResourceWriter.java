@@ -1,5 +1,6 @@
 package dev.quorate.cli.kubernetes;
 
+import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import dev.quorate.certificates.Authority;
@@ -15,35 +16,58 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Performs tasks at the API server. Each request names the version of its object, so a controller that was slow changes nothing. */
-record ResourceWriter(KubernetesApi api, ApiPaths paths) {
+/** Applies actions at the API server. Each request names the version of its object, so a controller that was slow changes nothing. */
+record ResourceWriter(KubernetesApi api, ApiPaths paths, Installation installation) {
     private static final int PASSWORD_BYTES = 24;
 
-    void perform(Task.OfKubernetes task) throws IOException, InterruptedException {
-        if (task instanceof Task.CreateAuthority create) {
+    void perform(InstallationAction.OfKubernetes action) throws IOException, InterruptedException {
+        if (action instanceof InstallationAction.ApplySecret apply) {
+            applySecret(apply.name());
+        } else if (action instanceof InstallationAction.CreateAuthority create) {
             Map<String, String> files =
                     Map.of(Secret.KEY, Authority.create(Instant.now()).pem());
             patch(paths.secret(create.secret().name()), create.secret(), Map.of(), Map.of("stringData", files));
-        } else if (task instanceof Task.FillSecret fill) {
+        } else if (action instanceof InstallationAction.FillSecret fill) {
             fill(fill);
-        } else if (task instanceof Task.MarkSecret mark) {
-            patch(paths.secret(mark.secret().name()), mark.secret(), Map.of("cluster", mark.cluster()), Map.of());
-        } else if (task instanceof Task.AddPods add) {
+        } else if (action instanceof InstallationAction.MarkSecret mark) {
+            patch(paths.secret(mark.secret().name()), mark.secret(), own(Map.of("cluster", mark.cluster())), Map.of());
+        } else if (action instanceof InstallationAction.AddPods add) {
             patchSpec(paths.statefulSet(add.set().name()) + "/scale", add.set(), Map.of("replicas", add.replicas()));
-        } else if (task instanceof Task.SetBudget set) {
+        } else if (action instanceof InstallationAction.SetBudget set) {
             patchSpec(paths.budget(set.budget().name()), set.budget(), Map.of("minAvailable", set.minAvailable()));
-        } else if (task instanceof Task.Evict evict) {
+        } else if (action instanceof InstallationAction.Evict evict) {
             evict(evict.pod());
-        } else if (task instanceof Task.DeletePod delete) {
+        } else if (action instanceof InstallationAction.DeletePod delete) {
             delete(paths.pods(), delete.pod());
-        } else if (task instanceof Task.MarkClaim mark) {
-            patch(paths.claims() + "/" + mark.claim().name(), mark.claim(), annotations(mark.marks()), Map.of());
-        } else if (task instanceof Task.EnlargeClaim enlarge) {
+        } else if (action instanceof InstallationAction.MarkClaim mark) {
+            Map<String, String> annotations = own(annotations(mark.marks()));
+            annotations.putAll(Guards.OF_CLAIMS);
+            patch(paths.claims() + "/" + mark.claim().name(), mark.claim(), annotations, Map.of());
+        } else if (action instanceof InstallationAction.EnlargeClaim enlarge) {
             Map<String, ?> resources = Map.of("requests", Map.of("storage", quantity(enlarge.bytes())));
             patchSpec(paths.claims() + "/" + enlarge.claim().name(), enlarge.claim(), Map.of("resources", resources));
         } else {
-            delete(paths.claims(), ((Task.DeleteClaim) task).claim());
+            delete(paths.claims(), ((InstallationAction.DeleteClaim) action).claim());
         }
+    }
+
+    /**
+     * A server-side apply, which never changes the contents. Unlike a POST, it names the Secret in its path, so the right to create can be limited to the
+     * Secrets of this installation.
+     */
+    private void applySecret(String name) throws IOException, InterruptedException {
+        Map<String, String> labels = installation.labels();
+        labels.put("app.kubernetes.io/component", "credentials");
+        Map<String, ?> metadata = Map.of("name", name, "labels", labels, "annotations", Guards.OF_SECRETS);
+        api.apply(
+                paths.secret(name) + "?fieldManager=quorate-secrets&force=true",
+                new Gson().toJson(Map.of("apiVersion", "v1", "kind", "Secret", "metadata", metadata)));
+    }
+
+    private static Map<String, String> own(Map<String, String> annotations) {
+        Map<String, String> prefixed = new TreeMap<>();
+        annotations.forEach((name, value) -> prefixed.put(Resources.ANNOTATION + name, value));
+        return prefixed;
     }
 
     /** With a binary unit, the server shows the largest one that fits. */
@@ -65,21 +89,21 @@ record ResourceWriter(KubernetesApi api, ApiPaths paths) {
                 marks.snapshot());
     }
 
-    private void fill(Task.FillSecret task) throws IOException, InterruptedException {
-        Map<String, String> files = new TreeMap<>(Map.of(Secret.CERTIFICATE, task.certificate()));
-        boolean newToken = task.missing().contains(Secret.TOKEN);
+    private void fill(InstallationAction.FillSecret action) throws IOException, InterruptedException {
+        Map<String, String> files = new TreeMap<>(Map.of(Secret.CERTIFICATE, action.certificate()));
+        boolean newToken = action.missing().contains(Secret.TOKEN);
         if (newToken) {
             files.put(Secret.TOKEN, NewToken.draw().text());
         }
-        if (task.missing().contains(Secret.PASSWORDS)) {
+        if (action.missing().contains(Secret.PASSWORDS)) {
             byte[] password = new byte[PASSWORD_BYTES];
             new SecureRandom().nextBytes(password);
             files.put(Secret.PASSWORDS, HexFormat.of().formatHex(password));
         }
         patch(
-                paths.secret(task.secret().name()),
-                task.secret(),
-                newToken ? Map.of("cluster", "") : Map.of(),
+                paths.secret(action.secret().name()),
+                action.secret(),
+                newToken ? own(Map.of("cluster", "")) : Map.of(),
                 Map.of("stringData", files));
     }
 
@@ -114,8 +138,7 @@ record ResourceWriter(KubernetesApi api, ApiPaths paths) {
     private void patch(String path, Ref object, Map<String, String> annotations, Map<String, ?> fields)
             throws IOException, InterruptedException {
         JsonObject changed = new JsonObject();
-        annotations.forEach(
-                (name, value) -> changed.addProperty(Resources.ANNOTATION + name, value.isEmpty() ? null : value));
+        annotations.forEach((name, value) -> changed.addProperty(name, value.isEmpty() ? null : value));
         Map<String, Object> patch = new TreeMap<>(fields);
         patch.put("metadata", Map.of("resourceVersion", object.version(), "annotations", changed));
         send("PATCH", path + "?fieldManager=quorate-controller", patch);

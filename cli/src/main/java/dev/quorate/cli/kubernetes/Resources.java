@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 /**
  * What Kubernetes has of an installation.
  *
- * @param authority the Secret of the CA
+ * @param authority the Secret of the CA; without files if it does not exist
  * @param secrets those of the users that exist, by name
+ * @param unguardedSecrets the names of those that are missing, or lack the annotations that keep tools from deleting them
  */
 record Resources(
         List<StatefulSet> sets,
@@ -21,7 +22,8 @@ record Resources(
         List<Claim> claims,
         Budget budget,
         Secret authority,
-        Map<String, Secret> secrets) {
+        Map<String, Secret> secrets,
+        List<String> unguardedSecrets) {
     static final String ANNOTATION = "quorate.dev/";
 
     /** One state of one object. A change that names it is refused if the object has changed, or another has got its name. */
@@ -52,18 +54,53 @@ record Resources(
             return ref.name();
         }
 
+        /** Any new pod lacks a machine for a moment. This one was refused by the scheduler. */
+        boolean isUnschedulable() {
+            return phase == Phase.UNSCHEDULED && !problem.isEmpty();
+        }
+
         boolean runs() {
             return phase == Phase.RUNNING || phase == Phase.READY;
         }
     }
 
     /**
-     * @param bound whether it has a volume, and is not being deleted
      * @param mounted whether any pod on a machine names it, even a pod that is not ours
      * @param lostMachine the one machine that can reach its volume, if Kubernetes has no such Node; else empty
+     * @param labelled whether a StatefulSet has made it
+     * @param guarded whether it has the annotation that keeps Argo CD from deleting it
      */
-    record Claim(Ref ref, long bytes, boolean bound, boolean mounted, String lostMachine, Marks marks) {
+    record Claim(
+            Ref ref,
+            Phase phase,
+            Size size,
+            boolean mounted,
+            String lostMachine,
+            Marks marks,
+            boolean labelled,
+            boolean guarded) {
         static final String PREFIX = "data-";
+
+        enum Phase {
+            WITHOUT_VOLUME,
+            BOUND,
+            TERMINATING
+        }
+
+        /** @param condition why the volume has not grown, in the words of Kubernetes; often empty */
+        record Size(long requestedBytes, long actualBytes, String condition) {}
+
+        String name() {
+            return ref.name();
+        }
+
+        boolean bound() {
+            return phase == Phase.BOUND;
+        }
+
+        boolean terminating() {
+            return phase == Phase.TERMINATING;
+        }
 
         String pod() {
             return ref.name().substring(PREFIX.length());
@@ -154,7 +191,8 @@ record Resources(
             case UNSCHEDULED -> Optional.of(name + " has no machine" + problem);
             case STOPPED -> Optional.of(name + " does not run" + problem);
             case RUNNING -> Optional.of(name + " is not ready");
-            case TERMINATING -> Optional.of(name + " is stopping");
+            case TERMINATING ->
+                Optional.of(name + " is stopping; if that lasts and its machine is dead, delete the Node");
             case READY -> Optional.empty();
         };
     }

@@ -1,7 +1,11 @@
 package dev.quorate.cli.kubernetes;
 
 import dev.quorate.cli.kubernetes.Resources.Pod;
+import dev.quorate.cli.reconcile.Action;
+import dev.quorate.cli.reconcile.Action.Wait;
+import dev.quorate.cli.reconcile.WaitReason;
 import dev.quorate.proto.admin.v1.Member;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +21,7 @@ record Restarts(Resources resources, Answers answers) {
      * The budget counts the pods that must stay. With {@code maxUnavailable}, Kubernetes would add up only the StatefulSets of the pods that exist, and allow a
      * second eviction while the only pod of a zone is missing.
      */
-    Optional<Task> budget(int leastNodes) {
+    Optional<Action> budget(int leastNodes) {
         int present = resources.budget().minAvailable();
         int staying = countedPods().size() - 1;
         if (!answers.isConfirmed()) {
@@ -27,7 +31,7 @@ record Restarts(Resources resources, Answers answers) {
     }
 
     /** For a rack that is about to have so many pods. */
-    Task.SetBudget budgetBefore(String rack, int total) {
+    InstallationAction.SetBudget budgetBefore(String rack, int total) {
         Set<String> pods = countedPods();
         resources.sets().stream()
                 .filter(set -> set.rack().name().equals(rack))
@@ -36,8 +40,9 @@ record Restarts(Resources resources, Answers answers) {
         return keep(Math.max(resources.budget().minAvailable(), pods.size() - 1));
     }
 
-    private Task.SetBudget keep(int pods) {
-        return new Task.SetBudget(resources.budget().ref(), pods, "let the disruption budget keep " + pods + " pods");
+    private InstallationAction.SetBudget keep(int pods) {
+        return new InstallationAction.SetBudget(
+                resources.budget().ref(), pods, "let the disruption budget keep " + pods + " pods");
     }
 
     private Set<String> countedPods() {
@@ -56,12 +61,12 @@ record Restarts(Resources resources, Answers answers) {
     }
 
     /** These need not wait for their turn, so going back to the former values mends a bad image or setting. */
-    List<Task> ofPodsThatCannotStart() {
+    List<Action> ofPodsThatCannotStart() {
         boolean suspect = isTemplateSuspect();
         return outdated()
                 .filter(this::servesNobody)
                 .filter(pod -> !suspect || !resources.hasData(pod.name()))
-                .<Task>map(pod -> new Task.DeletePod(
+                .<Action>map(pod -> new InstallationAction.DeletePod(
                         pod.ref(), "delete the pod " + pod.name() + ", which is outdated and does not serve"))
                 .toList();
     }
@@ -92,20 +97,22 @@ record Restarts(Resources resources, Answers answers) {
         return !answers.byPod().containsKey(pod.name()) && (!pod.runs() || neverServed);
     }
 
-    /** At most one eviction. A pod that is away already comes first, since no other can go before it is back. */
-    List<Task> next() {
-        Pod pod = outdated()
+    /** At most one eviction: that of the first pod without an objection. A pod that is unwell holds up all others, and may need the new values most. */
+    List<Action> next() {
+        List<Pod> due = outdated()
                 .filter(each -> !servesNobody(each))
-                .min(Comparator.comparing(this::isWell).thenComparing(Pod::name))
-                .orElse(null);
-        if (pod == null) {
-            return List.of();
+                .sorted(Comparator.comparing(this::isWell).thenComparing(Pod::name))
+                .toList();
+        List<Action> waits = new ArrayList<>();
+        for (Pod pod : due) {
+            Optional<String> objection = objectionTo(pod.name());
+            if (objection.isEmpty()) {
+                return List.of(new InstallationAction.Evict(pod.ref(), "evict " + pod.name() + ", which is outdated"));
+            }
+            waits.add(new Wait(
+                    WaitReason.RESTART, pod.name(), pod.name() + " restarts later, because " + objection.get()));
         }
-        Optional<String> objection = objectionTo(pod.name());
-        return List.of(
-                objection.isPresent()
-                        ? new Task.Wait(pod.name() + " restarts later, because " + objection.get())
-                        : new Task.Evict(pod.ref(), "evict " + pod.name() + ", which is outdated"));
+        return waits.stream().limit(1).toList();
     }
 
     private boolean isWell(Pod pod) {
@@ -115,6 +122,9 @@ record Restarts(Resources resources, Answers answers) {
     private Optional<String> objectionTo(String pod) {
         if (!answers.isConfirmed()) {
             return Optional.of("no majority of the voters answers");
+        }
+        if (resources.claimOf(pod).filter(Resources.Claim::terminating).isPresent()) {
+            return Optional.of("its claim is being deleted, and would go with it");
         }
         List<Member> others = answers.owners().stream()
                 .filter(member -> !Answers.podOf(member).equals(pod))

@@ -1,6 +1,6 @@
 /**
- * The controller of the Helm chart. {@code Upkeep} reads a {@code Site}, asks the pure {@code Agenda} for tasks, and has the site perform them. What must
- * outlast the process is in annotations of the claims and Secrets.
+ * The controller of the Helm chart. {@code InstallationController} observes a {@code Site}, asks the pure {@code Plan} for actions, and has the site apply
+ * them. What must outlast the process is in annotations of the claims and Secrets, and the nodes count all times.
  */
 @NullMarked
 package dev.quorate.cli.kubernetes;

@@ -10,8 +10,10 @@ import java.util.regex.Pattern;
  *
  * @param racks in which it can start machines; empty for each rack of the cluster
  * @param series by rack, if its machines are named NAME-0, NAME-1 and so on: they are listed in that order, and only the last one can be released
+ * @param unschedulable the names of those that are pods, and for which the scheduler has found no place
  */
-public record Inventory(List<Machine> machines, List<String> racks, Map<String, String> series) {
+public record Inventory(
+        List<Machine> machines, List<String> racks, Map<String, String> series, List<String> unschedulable) {
     /** In place of a rack, for a provider that places machines itself. */
     public static final String ALL_RACKS = "*";
 
@@ -19,6 +21,11 @@ public record Inventory(List<Machine> machines, List<String> racks, Map<String, 
         machines = List.copyOf(machines);
         racks = List.copyOf(racks);
         series = Map.copyOf(series);
+        unschedulable = List.copyOf(unschedulable);
+    }
+
+    public Inventory(List<Machine> machines, List<String> racks, Map<String, String> series) {
+        this(machines, racks, series, List.of());
     }
 
     public Inventory(List<Machine> machines) {

@@ -163,6 +163,14 @@ public final class KubernetesApi {
                 .build()));
     }
 
+    /** Creates the object, or sets these of its fields. */
+    public void apply(String path, String json) throws IOException, InterruptedException {
+        requireSuccess(exchange(requestTo(path)
+                .header("Content-Type", "application/apply-patch+yaml")
+                .method("PATCH", HttpRequest.BodyPublishers.ofString(json))
+                .build()));
+    }
+
     private static void requireSuccess(HttpResponse<String> response) throws Machines.NotYet {
         int status = response.statusCode();
         if (status == 404 || status == 409 || status == 429) {

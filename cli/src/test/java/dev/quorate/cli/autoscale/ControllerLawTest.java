@@ -10,7 +10,6 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
-import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +61,7 @@ class ControllerLawTest {
         World world = new World(0);
         world.faulty = false;
         ModelCluster.Node cutOff = world.cluster.add(world.make().host(), MemberStatus.MEMBER_STATUS_REMOVED);
-        cutOff.view = GetClusterResponse.newBuilder().setHasLoneWrites(true).build();
+        cutOff.hasUnreplicatedWrites = true;
         world.runFor(Duration.ofMinutes(20));
         cutOff.died = world.cluster.now;
         world.runFor(Duration.ofMinutes(20));
@@ -71,14 +70,34 @@ class ControllerLawTest {
                 .hasSize(4);
 
         ModelCluster.Node returned = world.cluster.add(cutOff.host, MemberStatus.MEMBER_STATUS_JOINING);
-        returned.view = GetClusterResponse.newBuilder().setRescuedKeys(6).build();
+        returned.hasRescuedWrites = true;
         world.runFor(Duration.ofMinutes(20));
         assertThat(world.machines).hasSize(4);
         assertThat(world.log.toString()).contains("m3 stays: n4 has acknowledged writes", "n5 has rescued writes");
 
-        returned.view = GetClusterResponse.getDefaultInstance();
+        returned.hasRescuedWrites = false;
         world.runFor(Duration.ofMinutes(5));
         assertThat(world.machines).hasSize(3);
+    }
+
+    @Test
+    void aMachineStaysWhileTheMembersObject() {
+        World world = new World(0);
+        world.faulty = false;
+        Machine machine = world.make();
+        world.cluster.add(machine.host(), MemberStatus.MEMBER_STATUS_REMOVED);
+        world.cluster.objectionToRemovals = "n2 has not delivered its hints for n1";
+
+        world.runFor(Duration.ofMinutes(20));
+        assertThat(world.machines).as(KEPT).contains(machine);
+        assertThat(world.log.toString()).contains("m3 stays: n2 has not delivered its hints for n1");
+        assertThat(world.copies[0].metrics().page())
+                .contains("quorate_controller_waits{reason=\"disk\",subject=\"m3\"} 1");
+
+        world.cluster.objectionToRemovals = "";
+        world.runFor(Duration.ofMinutes(5));
+        assertThat(world.machines).doesNotContain(machine);
+        assertThat(world.copies[0].metrics().page()).doesNotContain("quorate_controller_waits{");
     }
 
     @Test
@@ -246,7 +265,9 @@ class ControllerLawTest {
         Map.<String, Runnable>of(
                         "AN_ENDED_NODE_IS_RELEASED",
                         this::aReplacedNodeWhoseProcessHasEndedKeepsItsDisk,
-                        "ONLY_ONE_RETURN_COUNTS",
+                        "THE_CLUSTER_IS_NOT_ASKED",
+                        this::aMachineStaysWhileTheMembersObject,
+                        "ONLY_THE_LAST_MEMBER_COUNTS",
                         this::aMachineThatReturnsAndDiesSeveralTimesStaysToo,
                         "ONLY_THE_HOST_TELLS",
                         this::aMachineWhoseHostNoLongerMatchesIsNotTakenForAFailedOrder,
@@ -285,7 +306,7 @@ class ControllerLawTest {
         private final ModelCluster cluster = new ModelCluster();
         private final List<Machine> machines = new ArrayList<>();
         private final Map<String, Instant> bootsAt = new TreeMap<>();
-        private final Controller[] copies = new Controller[2];
+        private final ModelAutoscaler[] copies = new ModelAutoscaler[2];
         private final List<String> log = new ArrayList<>();
         private Timing timing = new Timing(USUAL.interval(), USUAL.patience(), Duration.ofDays(1));
         private boolean faulty = true;
@@ -345,12 +366,8 @@ class ControllerLawTest {
 
         private void step(int copy) {
             if (copies[copy] == null) {
-                copies[copy] = new Controller(
-                        cluster,
-                        this,
-                        new Controller.Settings(timing, null, true),
-                        () -> cluster.now,
-                        event -> log.add(cluster.now + " " + event.text() + "\n"));
+                copies[copy] = ModelAutoscaler.start(
+                        cluster, this, timing, true, event -> log.add(cluster.now + " " + event.text() + "\n"));
             }
             running = copy;
             try {

@@ -40,7 +40,7 @@ class KubernetesTest {
     private final ModelCluster cluster = new ModelCluster();
     private final List<String> log = new ArrayList<>();
     private MockKubernetes server;
-    private Controller controller;
+    private ModelAutoscaler controller;
 
     @BeforeEach
     void threePods() throws Exception {
@@ -67,13 +67,13 @@ class KubernetesTest {
                 new KubernetesApi(null, account, null, server.environment(), timeLimit), List.of(name));
     }
 
-    private Controller controller(boolean acts) {
+    private ModelAutoscaler controller(boolean acts) {
         Timing timing = new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10));
-        return new Controller(
+        return ModelAutoscaler.start(
                 cluster,
                 machines("quorate", Patience.LIMIT),
-                new Controller.Settings(timing, null, acts),
-                () -> cluster.now,
+                timing,
+                acts,
                 event -> log.add(event.kind() + " " + event.text()));
     }
 

@@ -2,7 +2,12 @@ package dev.quorate.cli.autoscale;
 
 import com.google.protobuf.util.Durations;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.topology.DiskRemoval;
 import dev.quorate.proto.admin.v1.AutoscaleSettings;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse.Outcome;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
@@ -34,6 +39,10 @@ final class ModelCluster implements ScaledCluster {
     final List<String> lostKeys = new ArrayList<>();
     final List<List<StagedChange>> commits = new ArrayList<>();
     Instant now = Instant.parse("2030-01-01T00:00:00Z");
+    final List<String> overdue = new ArrayList<>();
+    /** Against the disks of replaced members; empty if there is none. */
+    String objectionToRemovals = "";
+
     int least = 3;
     int most = 12;
     /** Runs before each call. */
@@ -46,7 +55,8 @@ final class ModelCluster implements ScaledCluster {
         String datacenter = "dc1";
         MemberStatus status;
         int slots;
-        GetClusterResponse view = GetClusterResponse.getDefaultInstance();
+        boolean hasRescuedWrites;
+        boolean hasUnreplicatedWrites;
         Instant started = now;
         boolean answersController = true;
 
@@ -149,10 +159,28 @@ final class ModelCluster implements ScaledCluster {
     }
 
     @Override
-    public Optional<GetClusterResponse> viewOf(Member member) {
-        return Optional.of(nodes.get(Look.number(member) - 1))
+    public CheckDiskRemovalResponse checkDisk(Member member) {
+        onCall.run();
+        return verdict(
+                objectionToRemovals.isEmpty() || member.getStatus() == MemberStatus.MEMBER_STATUS_LEFT,
+                objectionToRemovals);
+    }
+
+    @Override
+    public Optional<CheckDiskRemovalResponse> checkOwnDisk(Member member, MemberStatus status) {
+        NodeStatus own = status == MemberStatus.MEMBER_STATUS_LEFT ? NodeStatus.LEFT : NodeStatus.REMOVED;
+        return Optional.of(nodes.get(ObservedState.number(member) - 1))
                 .filter(node -> node.died == null && node.answersController)
-                .map(node -> node.view);
+                .map(node -> DiskRemoval.ofOwnDisk(
+                        NodeId.parse(node.id), own, node.hasRescuedWrites, node.hasUnreplicatedWrites))
+                .map(verdict -> verdict(verdict.isSafe(), verdict.reason()));
+    }
+
+    private static CheckDiskRemovalResponse verdict(boolean safe, String reason) {
+        return CheckDiskRemovalResponse.newBuilder()
+                .setOutcome(safe ? Outcome.OUTCOME_SAFE : Outcome.OUTCOME_BLOCKED)
+                .setReason(reason)
+                .build();
     }
 
     @Override
@@ -170,6 +198,7 @@ final class ModelCluster implements ScaledCluster {
         onCall.run();
         GetAutoscaleResponse.Builder decision = GetAutoscaleResponse.newBuilder()
                 .setSettings(AutoscaleSettings.newBuilder().setLeast(least).setMost(most))
+                .addAllOverdue(overdue)
                 .addAllHolds(holds);
         Map<List<String>, Long> racks = nodes.stream()
                 .filter(node -> node.is(MemberStatus.MEMBER_STATUS_NORMAL))

@@ -2,8 +2,6 @@ package dev.quorate.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.cli.autoscale.Controller.Event;
-import dev.quorate.cli.autoscale.Journal;
 import dev.quorate.cli.kubernetes.Installation.Account;
 import dev.quorate.cli.kubernetes.Installation.Rack;
 import dev.quorate.cli.kubernetes.ModelWorld.Disk;
@@ -13,11 +11,15 @@ import dev.quorate.cli.kubernetes.Resources.Marks;
 import dev.quorate.cli.kubernetes.Resources.Pod;
 import dev.quorate.cli.kubernetes.Resources.Pod.Phase;
 import dev.quorate.cli.kubernetes.Resources.Secret;
+import dev.quorate.cli.reconcile.ControllerMetrics;
+import dev.quorate.cli.reconcile.Event;
+import dev.quorate.cli.reconcile.Reconciler;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.Right;
 import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +39,14 @@ final class ModelRun {
     final ModelWorld world = new ModelWorld();
     final ModelSite site;
     final List<String> log = new ArrayList<>();
+    boolean deletesClaims = true;
+    ControllerMetrics metrics;
 
     private final Random random;
     private final List<Rack> racks;
-    private final Journal journal = new Journal(this::logged, () -> {});
     private String snapshot;
-    private Upkeep controller;
+    private InstallationController controller;
+    private Reconciler<ObservedState> reconciler;
     private Secret erasedAuthority;
 
     /** An even seed begins with four nodes, and every third one with a restore. */
@@ -76,17 +80,22 @@ final class ModelRun {
                 List.of(),
                 List.of(new Installation.NewBucket("carts", List.of())),
                 List.of(new Account(shop, "shop", false)),
-                new Installation.Volumes(2, true, List.of()));
-        controller = new Upkeep(installation, site, () -> world.now, acts);
+                new Installation.Volumes(2, true, List.of(), deletesClaims));
+        controller = new InstallationController(installation, site, () -> world.now);
+        metrics = new ControllerMetrics();
+        reconciler = new Reconciler<>(controller, acts, this::logged, metrics);
     }
 
     /** @param orders whether the autoscaler wants the last pod */
     void step(boolean orders) {
-        world.now = world.now.plusSeconds(60);
+        world.pass(Duration.ofMinutes(1));
         try {
-            if (controller.step(journal)) {
-                journal.attempt("scale", () -> scale(orders));
+            reconciler.reconcile();
+            if (controller.hasCluster() && controller.isConfigured()) {
+                scale(orders);
             }
+        } catch (IOException refused) {
+            log.add(refused.getMessage());
         } catch (Killed killed) {
             restart(true);
         } catch (InterruptedException e) {
@@ -95,7 +104,7 @@ final class ModelRun {
     }
 
     /** The autoscaler's part, which has tests of its own. */
-    private boolean scale(boolean orders) throws IOException, InterruptedException {
+    private void scale(boolean orders) throws IOException, InterruptedException {
         Node last = world.running(ModelWorld.LAST);
         if (orders && !world.wantsLast) {
             controller.prepareOrder("a", 2);
@@ -106,7 +115,10 @@ final class ModelRun {
                 world.commit(last, MemberStatus.MEMBER_STATUS_NORMAL);
             }
         }
-        return true;
+    }
+
+    boolean isReady() {
+        return controller.isReady();
     }
 
     void calmSteps(int steps, boolean orders) {
@@ -133,12 +145,49 @@ final class ModelRun {
         site.interlude = () -> {};
     }
 
+    /** Machines are drained, die and return while clients write, and the controller restarts every few minutes. */
+    void churn(int steps) {
+        for (int step = 0; step < steps; step++) {
+            String pod = anyPod();
+            switch (random.nextInt(40)) {
+                case 0, 1, 2, 3, 4, 5, 6, 7 -> drainAndRemove(pod);
+                case 8 -> ifAllRun(() -> loseMachine(pod));
+                case 9 -> ifAllRun(() -> ModelWorld.PODS.forEach(this::loseMachine));
+                case 10, 11, 12, 13, 14, 15 ->
+                    Stream.ofNullable(world.disks.get(pod)).forEach(disk -> disk.machineIsGone = false);
+                case 16, 17, 18, 19, 20, 21, 22, 23 -> restart(true);
+                default -> {}
+            }
+            world.writes.write(random, false);
+            world.writes.write(random, random.nextInt(4) == 0);
+            calmSteps(1, false);
+        }
+    }
+
+    private void ifAllRun(Runnable fault) {
+        if (world.ownersBeside("").stream().allMatch(world::hasItsData)) {
+            fault.run();
+        }
+    }
+
+    /** Returns false if the disruption budget refuses. */
+    boolean drainAndRemove(String pod) {
+        boolean drained = world.is(pod, Phase.READY) && world.evict(pod);
+        if (drained) {
+            loseMachine(pod);
+        }
+        return drained;
+    }
+
     private String anyPod() {
         return ModelWorld.PODS.get(random.nextInt(ModelWorld.PODS.size()));
     }
 
     private void move() {
         world.advance(anyPod());
+        if (random.nextInt(10) == 0) {
+            world.writes.write(random, false);
+        }
         String pod = anyPod();
         Node node = world.running(pod);
         switch (random.nextInt(100)) {
@@ -183,7 +232,7 @@ final class ModelRun {
                 }
             }
             case 20 -> {
-                if (!world.secret.cluster().isEmpty()) {
+                if (world.secret != null && !world.secret.cluster().isEmpty()) {
                     site.revoked.add(world.secret.tokenHash());
                     world.user = null;
                 }
@@ -204,8 +253,8 @@ final class ModelRun {
 
     void loseMachine(String pod) {
         Disk disk = world.disks.get(pod);
-        if (disk != null && disk.lostSince == null) {
-            disk.lostSince = world.now;
+        if (disk != null && !disk.machineIsGone) {
+            disk.machineIsGone = true;
             world.pods.remove(pod);
         }
     }
@@ -222,9 +271,12 @@ final class ModelRun {
         world.pods.clear();
         world.wantsLast = false;
         world.budget = new Budget(world.ref("db"), 0);
-        if (erasedAuthority == null && !world.authority.files().isEmpty() && random.nextInt(3) == 0) {
+        if (erasedAuthority == null
+                && world.authority != null
+                && !world.authority.files().isEmpty()
+                && random.nextInt(3) == 0) {
             erasedAuthority = world.authority;
-            world.authority = new Secret(world.ref("db-ca"), Map.of(), "");
+            world.authority = null;
         }
         restart(true);
     }
@@ -238,7 +290,7 @@ final class ModelRun {
         world.revision = world.revision.replace("bad", "good");
         for (Disk disk : world.disks.values()) {
             disk.mountedByStranger = false;
-            disk.lostSince = null;
+            disk.machineIsGone = false;
             snapshot = disk.marks.snapshot().isEmpty() ? snapshot : disk.marks.snapshot();
         }
         if (erasedAuthority != null) {
@@ -259,9 +311,9 @@ final class ModelRun {
     }
 
     void assertSettled() {
-        int tasks = site.done.size();
+        int actions = site.done.size();
         calmSteps(2, false);
-        assertThat(site.done.stream().skip(tasks).filter(task -> !(task instanceof Task.Configure)))
+        assertThat(site.done.stream().skip(actions).filter(action -> !(action instanceof InstallationAction.Configure)))
                 .isEmpty();
         assertThat(controller.isReady())
                 .as("the controller never becomes ready: %s", log.get(log.size() - 1))
@@ -272,6 +324,7 @@ final class ModelRun {
                     .returns(world.revision, Pod::revision);
             assertThat(world.disks.get(node.pod).marks.node()).isEqualTo(node.id);
             assertThat(world.disks.get(node.pod).bytes).isEqualTo(2);
+            assertThat(world.disks.get(node.pod).guarded).isTrue();
         }
         assertThat(world.budget.minAvailable()).isEqualTo(world.pods.size() - 1);
         assertThat(world.buckets).containsKey("carts");
@@ -283,8 +336,8 @@ final class ModelRun {
 
     List<String> deletedClaims() {
         return site.done.stream()
-                .filter(Task.DeleteClaim.class::isInstance)
-                .map(task -> ((Task.DeleteClaim) task).claim().name())
+                .filter(InstallationAction.DeleteClaim.class::isInstance)
+                .map(action -> ((InstallationAction.DeleteClaim) action).claim().name())
                 .toList();
     }
 }

@@ -16,7 +16,10 @@ import dev.quorate.cli.kubernetes.Resources.Ref;
 import dev.quorate.cli.kubernetes.Resources.Secret;
 import dev.quorate.cli.kubernetes.Resources.StatefulSet;
 import dev.quorate.cli.machines.Machines;
+import dev.quorate.cli.reconcile.Action;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
@@ -33,8 +36,8 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
- * Shows a {@link ModelWorld} to the controller, and judges each of its tasks by the truth. No controller can know what happens after its last look, so what no
- * precondition covers is judged by the truth at that look, or at the end of the task before if that was later.
+ * Shows a {@link ModelWorld} to the controller, and judges each of its actions by the truth. No controller can know what happens after its last look, so what no
+ * precondition covers is judged by the truth at that look, or at the end of the action before if that was later.
  */
 final class ModelSite implements Site {
     /** Happens before and after each call. It may change the world, fail the call, or end the controller. */
@@ -46,7 +49,7 @@ final class ModelSite implements Site {
     /** By pod, the outdated view of a node that is cut off from its peers. */
     final Map<String, GetClusterResponse> staleViews = new TreeMap<>();
 
-    final List<Task> done = new ArrayList<>();
+    final List<Action> done = new ArrayList<>();
     final Set<ByteString> revoked = new HashSet<>();
     Interlude interlude = () -> {};
     boolean storeWorks = true;
@@ -58,7 +61,6 @@ final class ModelSite implements Site {
     private List<String> unused = List.of();
     private List<String> lost = List.of();
     private List<String> handedOver = List.of();
-    private List<String> dispensable = List.of();
     private List<String> restartable = List.of();
 
     ModelSite(ModelWorld world, List<Rack> racks) {
@@ -79,15 +81,26 @@ final class ModelSite implements Site {
                         world.revision))
                 .toList();
         List<Claim> claims = new ArrayList<>();
-        world.disks.forEach((pod, disk) -> claims.add(
-                new Claim(disk.ref, disk.bytes, true, isMounted(pod), disk.lostSince == null ? "" : "m1", disk.marks)));
+        world.disks.forEach((pod, disk) -> claims.add(new Claim(
+                disk.ref,
+                disk.phase,
+                new Claim.Size(disk.requestedBytes, disk.bytes, ""),
+                isMounted(pod),
+                disk.machineIsGone ? "m1" : "",
+                disk.marks,
+                true,
+                disk.guarded)));
+        List<String> missingSecrets = Stream.of("db-ca", "shop")
+                .filter(name -> (name.equals("shop") ? world.secret : world.authority) == null)
+                .toList();
         return new Resources(
                 sets,
                 List.copyOf(world.pods.values()),
                 claims,
                 world.budget,
-                world.authority,
-                Map.of("shop", world.secret));
+                world.authority == null ? new Secret(new Ref("db-ca", "", ""), Map.of(), "") : world.authority,
+                world.secret == null ? Map.of() : Map.of("shop", world.secret),
+                missingSecrets);
     }
 
     private boolean isMounted(String pod) {
@@ -113,13 +126,16 @@ final class ModelSite implements Site {
                                 staleViews.getOrDefault(pod.name(), world.viewOf(pod.name())), !node.refills, hints));
             }
         }
-        List<List<String>> rows = world.nodes.stream()
-                .filter(node -> node.owns() && node.pod.startsWith("a"))
-                .map(node -> List.of(node.id, "n2", "n3"))
-                .toList();
         Catalog catalog = new Catalog(
-                Map.copyOf(world.buckets), Stream.ofNullable(world.user).toList(), ModelWorld.REPLACE_AFTER, rows);
+                List.copyOf(world.buckets.keySet()),
+                Stream.ofNullable(world.user).toList());
         return new Answers(byPod, Map.of(), byPod.isEmpty() ? null : catalog);
+    }
+
+    @Override
+    public CheckDiskRemovalResponse checkDisk(Answers answers, Member member) throws IOException {
+        interlude.happen();
+        return world.rule.check(member.getId());
     }
 
     private List<String> podsWhere(BiPredicate<String, Disk> condition) {
@@ -130,58 +146,60 @@ final class ModelSite implements Site {
 
     private void noteKubernetes() {
         unused = podsWhere((pod, disk) -> !world.isWanted(pod) && !isMounted(pod));
-        lost = podsWhere((pod, disk) -> disk.lostSince != null
-                && !disk.lostSince.plus(ModelWorld.REPLACE_AFTER).isAfter(world.now));
+        lost = podsWhere((pod, disk) -> disk.machineIsGone && !disk.rescued);
     }
 
     private void noteCluster() {
         handedOver = podsWhere((pod, disk) ->
-                disk.node != null && disk.node.status == MemberStatus.MEMBER_STATUS_LEFT && !disk.rescued);
-        dispensable = podsWhere((pod, disk) -> !world.paused
-                && world.ownersBeside(pod).stream()
-                        .allMatch(node -> node.pod.charAt(0) == pod.charAt(0) || world.hasItsData(node)));
+                disk.node == null || (disk.node.status == MemberStatus.MEMBER_STATUS_LEFT && !disk.rescued));
         restartable = podsWhere((pod, disk) ->
                 world.ownersBeside(pod).stream().allMatch(node -> world.hasItsData(node) && !node.lacksHints));
     }
 
     @Override
-    public void change(Task.OfKubernetes task) throws IOException {
+    public void change(InstallationAction.OfKubernetes action) throws IOException {
         interlude.happen();
-        if (task instanceof Task.CreateAuthority create) {
+        if (action instanceof InstallationAction.ApplySecret apply) {
+            Secret empty = new Secret(world.ref(apply.name()), Map.of(), "");
+            world.authority = world.authority == null && apply.name().equals("db-ca") ? empty : world.authority;
+            world.secret = world.secret == null && apply.name().equals("shop") ? empty : world.secret;
+        } else if (action instanceof InstallationAction.CreateAuthority create) {
             require(create.secret().equals(world.authority.ref()));
             assertNoData("a CA is made over data");
             world.authority = new Secret(
                     world.changed(create.secret()), Map.of(Secret.KEY, "key", Secret.CERTIFICATE, "certificate"), "");
-        } else if (task instanceof Task.FillSecret fill) {
+        } else if (action instanceof InstallationAction.FillSecret fill) {
             require(fill.secret().equals(world.secret.ref()));
             Ref next = world.changed(fill.secret());
             world.secret =
                     new Secret(next, Map.of(Secret.TOKEN, next.version(), Secret.CERTIFICATE, fill.certificate()), "");
-        } else if (task instanceof Task.MarkSecret mark) {
+        } else if (action instanceof InstallationAction.MarkSecret mark) {
             require(mark.secret().equals(world.secret.ref()));
             world.secret = new Secret(world.changed(mark.secret()), world.secret.files(), mark.cluster());
-        } else if (task instanceof Task.AddPods add) {
+        } else if (action instanceof InstallationAction.AddPods add) {
             assertThat(add.set().name() + "-" + (add.replicas() - 1)).isEqualTo(ModelWorld.LAST);
             world.wantsLast = true;
-        } else if (task instanceof Task.SetBudget set) {
+        } else if (action instanceof InstallationAction.SetBudget set) {
             require(set.budget().equals(world.budget.ref()));
             world.budget = new Budget(world.changed(set.budget()), set.minAvailable());
-        } else if (task instanceof Task.Evict evict) {
+        } else if (action instanceof InstallationAction.Evict evict) {
             evict(evict.pod());
-        } else if (task instanceof Task.DeletePod delete) {
+        } else if (action instanceof InstallationAction.DeletePod delete) {
             deletePod(delete.pod());
-        } else if (task instanceof Task.MarkClaim mark) {
-            touch(mark.claim()).marks = mark.marks();
-        } else if (task instanceof Task.EnlargeClaim enlarge) {
-            touch(enlarge.claim()).bytes = enlarge.bytes();
+        } else if (action instanceof InstallationAction.MarkClaim mark) {
+            Disk disk = touch(mark.claim());
+            disk.marks = mark.marks();
+            disk.guarded = true;
+        } else if (action instanceof InstallationAction.EnlargeClaim enlarge) {
+            touch(enlarge.claim()).requestedBytes = enlarge.bytes();
         } else {
-            deleteClaim(((Task.DeleteClaim) task).claim());
+            deleteClaim(((InstallationAction.DeleteClaim) action).claim());
         }
-        finish(task);
+        finish(action);
     }
 
-    private void finish(Task task) throws IOException {
-        done.add(task);
+    private void finish(Action action) throws IOException {
+        done.add(action);
         interlude.happen();
         noteKubernetes();
         noteCluster();
@@ -222,13 +240,13 @@ final class ModelSite implements Site {
     }
 
     private void deleteClaim(Ref claim) throws IOException {
-        touch(claim);
+        Disk disk = touch(claim);
         String pod = claim.name().substring(Claim.PREFIX.length());
-        boolean allowed =
-                (unused.contains(pod) && handedOver.contains(pod)) || (lost.contains(pod) && dispensable.contains(pod));
+        boolean allowed = (unused.contains(pod) && handedOver.contains(pod)) || lost.contains(pod);
         assertThat(allowed)
                 .as("a claim is deleted outside the two cases: " + pod)
                 .isTrue();
+        world.writes.assertNoneIsLostWith(disk);
         if (isMounted(pod)) {
             world.pods.remove(pod);
         }
@@ -236,20 +254,20 @@ final class ModelSite implements Site {
     }
 
     @Override
-    public void call(Task.OfCluster task) throws IOException {
+    public void call(InstallationAction.OfCluster action) throws IOException {
         interlude.happen();
-        if (task instanceof Task.Found found) {
+        if (action instanceof InstallationAction.InitCluster found) {
             found(found);
-        } else if (task instanceof Task.CreateBucket create) {
+        } else if (action instanceof InstallationAction.CreateBucket create) {
             world.buckets.put(create.bucket().name(), 2);
-        } else if (task instanceof Task.CreateUser create) {
+        } else if (action instanceof InstallationAction.CreateUser create) {
             world.user = create.user();
-        } else if (task instanceof Task.Grant grant) {
+        } else if (action instanceof InstallationAction.Grant grant) {
             require(world.user != null);
             world.user = world.user.toBuilder()
                     .addAllRights(grant.request().getGrantedRightsList())
                     .build();
-        } else if (task instanceof Task.AddToken add) {
+        } else if (action instanceof InstallationAction.AddToken add) {
             require(world.user != null);
             world.user = world.user.toBuilder()
                     .addTokens(TokenHash.newBuilder().setSha256(add.sha256()))
@@ -260,12 +278,12 @@ final class ModelSite implements Site {
                     .as("a revoked token returns")
                     .noneMatch(token -> revoked.contains(token.getSha256()));
         }
-        finish(task);
+        finish(action);
     }
 
     /** Nodes refuse a second cluster themselves, unless all seeds have lost their disks. */
-    private void found(Task.Found task) throws IOException {
-        boolean restores = !task.snapshot().isEmpty();
+    private void found(InstallationAction.InitCluster action) throws IOException {
+        boolean restores = !action.snapshot().isEmpty();
         assertNoData("a cluster is bootstrapped over data");
         assertThat(restoreWasTried && !restores)
                 .as("a failed restore becomes an empty cluster")
@@ -274,7 +292,7 @@ final class ModelSite implements Site {
         List<String> waiting = ModelWorld.PODS.stream()
                 .takeWhile(pod -> world.is(pod, Phase.RUNNING))
                 .toList();
-        require(world.cluster.isEmpty() && waiting.size() == task.nodes() && (storeWorks || !restores));
+        require(world.cluster.isEmpty() && waiting.size() == action.nodes() && (storeWorks || !restores));
         world.cluster = "first";
         waiting.forEach(pod -> world.admit(pod, MemberStatus.MEMBER_STATUS_NORMAL));
         if (restores) {

@@ -2,6 +2,8 @@ package dev.quorate.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.cli.kubernetes.ModelWrites.Hint;
+import dev.quorate.cli.kubernetes.ModelWrites.Write;
 import dev.quorate.cli.kubernetes.Resources.Budget;
 import dev.quorate.cli.kubernetes.Resources.Claim;
 import dev.quorate.cli.kubernetes.Resources.Marks;
@@ -15,9 +17,12 @@ import dev.quorate.proto.admin.v1.User;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The truth about an installation in three zones: what Kubernetes and the nodes do by themselves. The nodes of the first three pods are the voters. */
 final class ModelWorld {
@@ -33,6 +38,11 @@ final class ModelWorld {
         MemberStatus status;
         boolean refills;
         boolean lacksHints;
+        int starts = 1;
+        /** The number of the start that has ended without unreplicated writes. */
+        int lastCleanStop;
+        /** Since it last ran, while no other member was away. */
+        Duration aloneAwayFor = Duration.ZERO;
 
         boolean owns() {
             return status == MemberStatus.MEMBER_STATUS_NORMAL;
@@ -46,17 +56,29 @@ final class ModelWorld {
     static final class Disk {
         Ref ref;
         Marks marks = Marks.NONE;
+        long requestedBytes = 1;
         long bytes = 1;
         Node node;
         boolean rescued;
         boolean mountedByStranger;
-        Instant lostSince;
+        boolean guarded;
+        Claim.Phase phase = Claim.Phase.BOUND;
+        boolean machineIsGone;
+        final Set<Write> records = new LinkedHashSet<>();
+        final List<Hint> hints = new ArrayList<>();
+
+        Stream<Write> writes() {
+            return Stream.concat(records.stream(), hints.stream().map(Hint::write));
+        }
     }
 
     final Map<String, Pod> pods = new TreeMap<>();
     final Map<String, Disk> disks = new TreeMap<>();
     final List<Node> nodes = new ArrayList<>();
     final Map<String, Integer> buckets = new TreeMap<>();
+
+    final ModelWrites writes = new ModelWrites(this);
+    final ModelNodes rule = new ModelNodes(this);
 
     private int changes;
 
@@ -70,8 +92,11 @@ final class ModelWorld {
     long ringVersion;
     User user;
     Budget budget = new Budget(ref("db"), 0);
-    Secret authority = new Secret(ref("db-ca"), Map.of(), "");
-    Secret secret = new Secret(ref("shop"), Map.of(), "");
+    boolean driverEnlarges = true;
+    /** Null while they do not exist. */
+    Secret authority;
+
+    Secret secret;
 
     Ref ref(String name) {
         return new Ref(name, "uid" + ++changes, "0");
@@ -126,8 +151,34 @@ final class ModelWorld {
     }
 
     void commit(Node node, MemberStatus status) {
+        boolean owned = node.owns();
         node.status = status;
         ringVersion++;
+        if (owned != node.owns()) {
+            writes.afterChangeOfOwners();
+        }
+    }
+
+    void pass(Duration time) {
+        now = now.plus(time);
+        List<Node> away = ownersBeside("").stream()
+                .filter(node -> running(node.pod) != node)
+                .toList();
+        if (away.size() == 1 && !paused) {
+            away.get(0).aloneAwayFor = away.get(0).aloneAwayFor.plus(time);
+        }
+        rule.pass(time);
+    }
+
+    /** The node passes on its unreplicated writes if all other owners run, and announces its stop if it has none left. */
+    private void stopInGoodOrder(Node node) {
+        if (ownersBeside(node.pod).stream().allMatch(other -> running(other.pod) == other)
+                && writes.hasUnreplicatedWrites(node)) {
+            writes.exchange(node);
+        }
+        if (!writes.hasUnreplicatedWrites(node) && !disks.get(node.pod).rescued) {
+            node.lastCleanStop = node.starts;
+        }
     }
 
     /** Takes that pod one step further in its life. */
@@ -138,7 +189,7 @@ final class ModelWorld {
             create(name);
         } else if (pod.phase() == Phase.TERMINATING || !isWanted(name)) {
             pods.remove(name);
-        } else if (disk == null || disk.lostSince != null) {
+        } else if (disk == null || disk.machineIsGone) {
             return;
         } else if (pod.phase() == Phase.UNSCHEDULED) {
             enter(name, Phase.STOPPED);
@@ -161,7 +212,7 @@ final class ModelWorld {
     }
 
     private void start(Pod pod, Disk disk) {
-        if (authority.files().isEmpty() || pod.revision().startsWith("bad")) {
+        if (authority == null || authority.files().isEmpty() || pod.revision().startsWith("bad")) {
             return;
         }
         enter(pod.name(), Phase.RUNNING);
@@ -170,6 +221,8 @@ final class ModelWorld {
             admit(pod.name(), MemberStatus.MEMBER_STATUS_JOINING);
         } else if (disk.node != null) {
             disk.node.lacksHints = true;
+            disk.node.starts++;
+            disk.node.aloneAwayFor = Duration.ZERO;
         }
     }
 
@@ -177,13 +230,16 @@ final class ModelWorld {
         if (disk.node == null) {
             Node member = activeOn(pod.name());
             disk.node = member == null ? admit(pod.name(), MemberStatus.MEMBER_STATUS_JOINING) : member;
-            disk.node.refills = true;
+            disk.node.refills = member != null;
+            disk.node.starts++;
+            disk.node.aloneAwayFor = Duration.ZERO;
         } else if (disk.node.refills) {
-            disk.node.refills = false;
+            disk.node.refills = !writes.refill(disk.node);
         } else if (pod.phase() == Phase.RUNNING) {
             enter(pod.name(), Phase.READY);
         } else {
             disk.node.lacksHints = false;
+            disk.bytes = driverEnlarges ? disk.requestedBytes : disk.bytes;
         }
     }
 
@@ -199,6 +255,7 @@ final class ModelWorld {
             assertThat(ownersBeside(name))
                     .as("the budget lets a second node stop")
                     .allMatch(node -> is(node.pod, Phase.READY));
+            stopInGoodOrder(running(name));
         }
         enter(name, Phase.TERMINATING);
         return true;

@@ -44,7 +44,7 @@ class ResourceReaderTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                new Installation.Volumes(0, true, List.of("topolvm.io")));
+                new Installation.Volumes(0, true, List.of("topolvm.io"), true));
         ResourceReader.Server server = path ->
                 answers.keySet().stream().filter(path::matches).findFirst().map(found -> json(answers.get(found)));
         return new ResourceReader(server, new ApiPaths("shop"), installation).claims(List.of());

@@ -3,6 +3,7 @@ package dev.quorate.cli.autoscale;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
@@ -10,7 +11,9 @@ import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.MemberVerdict;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +22,40 @@ import org.jspecify.annotations.Nullable;
  * All that the controller sees at one moment. The machines are read before the cluster, so a machine without a member had none after it was listed.
  *
  * @param datacenter whose machines the provider has; null if the cluster has only one
+ * @param lostKeys a warning with the cure for each member whose lost keys keep slots from moving
  */
-record Look(
+record ObservedState(
         Inventory inventory,
         GetClusterResponse cluster,
         GetAutoscaleResponse decision,
         @Nullable String datacenter,
-        Instant now) {
+        Instant now,
+        Disks disks,
+        List<String> lostKeys) {
+    /**
+     * Whether the disks of former members may go, by their ids.
+     *
+     * @param byOwnNode what those nodes say themselves, as far as they answer
+     */
+    record Disks(Map<String, CheckDiskRemovalResponse> byCluster, Map<String, CheckDiskRemovalResponse> byOwnNode) {}
+
+    /** Before any node is asked about a disk. */
+    ObservedState(
+            Inventory inventory,
+            GetClusterResponse cluster,
+            GetAutoscaleResponse decision,
+            @Nullable String datacenter,
+            Instant now) {
+        this(inventory, cluster, decision, datacenter, now, new Disks(Map.of(), Map.of()), List.of());
+    }
+
+    ObservedState with(Disks verdicts, List<String> warnings) {
+        return new ObservedState(inventory, cluster, decision, datacenter, now, verdicts, warnings);
+    }
+
+    ObservedState with(GetClusterResponse confirmed) {
+        return new ObservedState(inventory, confirmed, decision, datacenter, now, disks, lostKeys);
+    }
 
     boolean isOurs(String otherDatacenter) {
         return datacenter == null || datacenter.equals(otherDatacenter);
@@ -45,6 +75,28 @@ record Look(
 
     List<Member> activeOn(Machine machine) {
         return active().stream().filter(member -> isOn(machine, member)).toList();
+    }
+
+    /** The latest member that is or was there. */
+    Optional<Member> lastOn(Machine machine) {
+        return members().stream()
+                .filter(member -> isOn(machine, member))
+                .max(Comparator.comparingInt(ObservedState::number));
+    }
+
+    boolean hadReplacedMember(Machine machine) {
+        return members().stream()
+                .anyMatch(member -> member.getStatus() == MemberStatus.MEMBER_STATUS_REMOVED && isOn(machine, member));
+    }
+
+    /** A member of that rack whose pod finds no place, unless it is overdue: its replacement then needs a join. */
+    Optional<Member> displacedIn(String rack) {
+        return inventory.in(rack).stream()
+                .filter(machine -> inventory.unschedulable().contains(machine.name()))
+                .flatMap(machine -> activeOn(machine).stream())
+                .filter(member ->
+                        !isJoining(member) && !decision.getOverdueList().contains(member.getId()))
+                .findFirst();
     }
 
     /** Empty for a member that the provider does not list. */

@@ -2,8 +2,12 @@ package dev.quorate.cli.autoscale;
 
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
+import dev.quorate.cli.reconcile.Action;
+import dev.quorate.cli.reconcile.Action.Wait;
+import dev.quorate.cli.reconcile.WaitReason;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
+import dev.quorate.proto.admin.v1.HoldReason;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberVerdict;
 import dev.quorate.proto.admin.v1.StagedChange;
@@ -14,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,19 +25,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the controller does after one look: a pure function. Machines are ordered in totals, and nodes are chosen by their numbers, so two controllers that see
+ * What the controller does after one observation: a pure function. Machines are ordered in totals, and nodes are chosen by their numbers, so two controllers that see
  * the same do the same.
  *
  * <p>A commit includes all staged joins. So each plan says what becomes of every joining node that is not DOWN, and there is no plan while that is open.
  */
-final class Step {
+final class Plan {
     /** A node that died a moment ago is not DOWN yet. Gossip takes a few rounds in a large cluster. */
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(5);
 
-    private final Look look;
-    private final Memory memory;
+    private final ObservedState observed;
+    private final ControllerState state;
     private final Timing timing;
-    private final Map<String, String> kept;
     private final List<Action> actions = new ArrayList<>();
 
     /** Joining nodes that are ready and wanted. */
@@ -45,32 +47,32 @@ final class Step {
     private final List<Member> staying = new ArrayList<>();
 
     private final List<Member> leaving = new ArrayList<>();
+    /** Joining nodes that leave at once, also while a member is down. */
+    private final List<Member> dropped = new ArrayList<>();
     /** Whether wanted nodes are still to come. */
     private boolean moreAreComing;
 
-    private Step(Look look, Memory memory, Timing timing, Map<String, String> kept) {
-        this.look = look;
-        this.memory = memory;
+    private Plan(ObservedState observed, ControllerState state, Timing timing) {
+        this.observed = observed;
+        this.state = state;
         this.timing = timing;
-        this.kept = kept;
     }
 
-    /**
-     * @param memory {@link Memory#after} this look
-     * @return in the order in which to try them; of several commits, only one is made
-     */
-    static List<Action> after(Look look, Memory memory, Timing timing) {
-        return after(look, memory, timing, Map.of());
+    /** @param state {@link ControllerState#after} this observation */
+    static List<Action> after(ObservedState observed, ControllerState state, Timing timing) {
+        Plan plan = new Plan(observed, state, timing);
+        observed.lostKeys().forEach(plan::note);
+        String obstacle = obstacle(observed);
+        if (obstacle == null) {
+            plan.decide();
+        } else {
+            plan.note(obstacle);
+        }
+        return plan.actions;
     }
 
-    /** @param kept by the name of a machine, why it must not be released */
-    static List<Action> after(Look look, Memory memory, Timing timing, Map<String, String> kept) {
-        String obstacle = obstacle(look);
-        return obstacle == null ? new Step(look, memory, timing, kept).decide() : List.of(new Action.Wait(obstacle));
-    }
-
-    private static @Nullable String obstacle(Look look) {
-        GetAutoscaleResponse decision = look.decision();
+    private static @Nullable String obstacle(ObservedState observed) {
+        GetAutoscaleResponse decision = observed.decision();
         if (decision.getSettings().getMost() == 0) {
             return "autoscaling is off; turn it on with 'kvctl autoscale set --max-nodes NUMBER'";
         }
@@ -78,55 +80,86 @@ final class Step {
                 .map(GetAutoscaleResponse.Rack::getDatacenter)
                 .distinct()
                 .toList();
-        if (datacenters.stream().filter(look::isOurs).count() != 1) {
+        if (datacenters.stream().filter(observed::isOurs).count() != 1) {
             return "name the datacenter of these machines with --datacenter: the cluster has "
                     + String.join(", ", datacenters);
         }
-        long nodes =
-                look.cluster().getMembersList().stream().filter(Look::isNormal).count();
+        long nodes = observed.cluster().getMembersList().stream()
+                .filter(ObservedState::isNormal)
+                .count();
         return nodes == decision.getNodes() ? null : "the members changed between two requests";
     }
 
-    private List<Action> decide() {
-        List<String> racks = look.racks();
+    private void decide() {
+        List<String> racks = observed.racks();
         racks.forEach(this::decideRack);
-        look.inventory().machines().stream()
+        observed.inventory().machines().stream()
                 .map(Machine::rack)
                 .distinct()
                 .filter(rack -> !racks.contains(rack))
                 .forEach(this::decideRack);
-        for (GetAutoscaleResponse.Rack rack : look.racksOf(Inventory.ALL_RACKS)) {
+        for (GetAutoscaleResponse.Rack rack : observed.racksOf(Inventory.ALL_RACKS)) {
             if (rack.getWanted() != rack.getNodes()
-                    && racks.stream().noneMatch(own -> Look.serves(own, rack.getRack()))) {
+                    && racks.stream().noneMatch(own -> ObservedState.serves(own, rack.getRack()))) {
                 note(rack.getRack() + " should have " + rack.getWanted()
                         + " nodes, but this provider has no machines there");
             }
         }
         decideCommits();
-        return actions;
     }
 
     private void decideRack(String rack) {
-        int nodes = look.racksOf(rack).stream()
+        int nodes = observed.racksOf(rack).stream()
                 .mapToInt(GetAutoscaleResponse.Rack::getNodes)
                 .sum();
-        int wanted = look.racksOf(rack).stream()
+        int wanted = observed.racksOf(rack).stream()
                 .mapToInt(GetAutoscaleResponse.Rack::getWanted)
                 .sum();
+        Member displaced = observed.displacedIn(rack).orElse(null);
         boolean grows =
-                wanted > nodes && look.racks().contains(rack) && joinsHeld().isEmpty();
-        Vacancies vacancies = new Vacancies(look, memory, timing, rack, wanted > nodes, kept);
+                wanted > nodes && observed.racks().contains(rack) && joinsHeld().isEmpty();
+        Vacancies vacancies = new Vacancies(observed, state, timing, rack, wanted > nodes && displaced == null);
         if (askBack(rack)) {
             return;
         }
         actions.addAll(vacancies.actions());
+        dropped.addAll(withoutMachine(rack));
+        if (displaced != null) {
+            makeRoom(rack, displaced, wanted > nodes);
+            return;
+        }
         if (grows) {
             grow(rack, nodes, wanted, vacancies);
         } else if (wanted < nodes) {
             shrink(rack, nodes - wanted);
         }
-        if (!grows && look.inventory().series().containsKey(rack)) {
+        if (!grows && observed.inventory().series().containsKey(rack)) {
             fillGaps(rack);
+        }
+    }
+
+    /** The joining nodes of a series whose machines were released while they were being admitted. */
+    private List<Member> withoutMachine(String rack) {
+        int listed = observed.inventory().in(rack).size();
+        return observed.active().stream()
+                .filter(member -> ObservedState.isJoining(member) && ObservedState.isDown(member))
+                .filter(member -> observed.totalWith(rack, member) > listed)
+                .toList();
+    }
+
+    /**
+     * An added pod may run on the one machine that has the member's volume, so no node joins in that rack. Those that wait leave the ring before their
+     * pods are released, since the leading voter commits staged joins too.
+     */
+    private void makeRoom(String rack, Member displaced, boolean wantsMore) {
+        List<Member> members = oldestFirst(rack);
+        for (int index = members.size() - 1; index >= 0 && ObservedState.isJoining(members.get(index)); index--) {
+            dropped.add(members.get(index));
+        }
+        if (wantsMore) {
+            note("no node joins in " + rack + " until " + displaced.getId()
+                    + " has a machine again, or is overdue. To give up its disk, run 'kvctl cluster vacate "
+                    + displaced.getId() + "'");
         }
     }
 
@@ -139,8 +172,8 @@ final class Step {
         for (int index = 0; index < members.size(); index++) {
             Member member = members.get(index);
             boolean isBeforeOneThatStays = members.subList(index, members.size()).stream()
-                    .anyMatch(later -> Look.isNormal(later) && !leaving.contains(later));
-            if (Look.isJoining(member) && isReady(member) && isBeforeOneThatStays) {
+                    .anyMatch(later -> ObservedState.isNormal(later) && !leaving.contains(later));
+            if (ObservedState.isJoining(member) && isReady(member) && isBeforeOneThatStays) {
                 joining.add(member);
                 returned.add(member);
             }
@@ -149,15 +182,15 @@ final class Step {
 
     /** Whether somebody has removed machines that hold data. They return with their volumes, so no hold applies. */
     private boolean askBack(String rack) {
-        int listed = look.inventory().in(rack).size();
-        Member last = look.active().stream()
-                .filter(member -> !Look.isJoining(member) && look.totalWith(rack, member) > listed)
-                .max(Comparator.comparingInt(member -> look.totalWith(rack, member)))
+        int listed = observed.inventory().in(rack).size();
+        Member last = observed.active().stream()
+                .filter(member -> !ObservedState.isJoining(member) && observed.totalWith(rack, member) > listed)
+                .max(Comparator.comparingInt(member -> observed.totalWith(rack, member)))
                 .orElse(null);
         if (last != null) {
-            actions.add(new Action.Order(
+            actions.add(new ScalingAction.Order(
                     rack,
-                    look.totalWith(rack, last),
+                    observed.totalWith(rack, last),
                     "the machine of " + last.getId() + " was removed, and it holds data"));
         }
         return last != null;
@@ -168,11 +201,11 @@ final class Step {
         List<Member> members = oldestFirst(rack);
         // Only those that this controller would have chosen: an operator has reasons to drain any other.
         int firstDraining = members.size();
-        while (firstDraining > 0 && !Look.isNormal(members.get(firstDraining - 1))) {
+        while (firstDraining > 0 && !ObservedState.isNormal(members.get(firstDraining - 1))) {
             firstDraining--;
         }
         for (Member member : members.subList(firstDraining, members.size())) {
-            if (missing > 0 && Look.isDraining(member) && isHeard(member)) {
+            if (missing > 0 && ObservedState.isDraining(member) && isHeard(member)) {
                 staying.add(member);
                 missing--;
             }
@@ -184,26 +217,27 @@ final class Step {
                 joining.add(member);
                 missing--;
             } else if (!isReady(member) && !isOverdue(member)) {
-                unready += Look.isDown(member) ? 0 : 1;
-                silent += Look.isDown(member) ? 1 : 0;
+                note(member.getId() + " joins when it is heard steadily");
+                unready += ObservedState.isDown(member) ? 0 : 1;
+                silent += ObservedState.isDown(member) ? 1 : 0;
             }
         }
         int coming = unready + vacancies.starting().size();
         moreAreComing |= missing > 0 && coming > 0;
         // A silent node mostly starts again.
         missing -= coming + silent;
-        int listed = look.inventory().in(rack).size();
+        int listed = observed.inventory().in(rack).size();
         int total = listed - vacancies.released() + missing;
         if (missing <= 0 || total <= listed) {
             return;
         }
-        Instant pause = memory.pause(timing, look.now()).orElse(null);
+        Instant pause = state.pause(timing, observed.now()).orElse(null);
         if (vacancies.doubtful() >= Timing.MOST_FAILURES) {
             note(vacancies.doubtful() + " machines stay without a known node, so none is ordered."
                     + " Correct their hosts, or release them yourself [MACHINES_FAIL]");
         } else if (pause == null) {
             moreAreComing = true;
-            actions.add(new Action.Order(rack, total, wanted + " nodes are wanted, and there are " + nodes));
+            actions.add(new ScalingAction.Order(rack, total, wanted + " nodes are wanted, and there are " + nodes));
         } else {
             note("the last " + Timing.MOST_FAILURES + " failed machines came within " + words(timing.failureWindow())
                     + ", so none is ordered before " + pause.truncatedTo(ChronoUnit.SECONDS)
@@ -213,35 +247,38 @@ final class Step {
 
     /** Those that an operator has started come first, because no plan can drop them. */
     private List<Member> joinersOf(String rack, List<Member> listed) {
-        Stream<Member> unlisted = look.active().stream()
-                .filter(member -> Look.serves(rack, member.getRack())
-                        && look.machineOf(member).isEmpty());
-        return Stream.concat(unlisted, listed.stream()).filter(Look::isJoining).toList();
+        Stream<Member> unlisted = observed.active().stream()
+                .filter(member -> ObservedState.serves(rack, member.getRack())
+                        && observed.machineOf(member).isEmpty());
+        return Stream.concat(unlisted, listed.stream())
+                .filter(ObservedState::isJoining)
+                .toList();
     }
 
     /** The members on the machines of a rack. The last ones leave first. */
     private List<Member> oldestFirst(String rack) {
-        Stream<Member> members = look.inventory().in(rack).stream()
-                .flatMap(machine -> look.activeOn(machine).stream())
+        Stream<Member> members = observed.inventory().in(rack).stream()
+                .flatMap(machine -> observed.activeOn(machine).stream())
                 .distinct();
-        return look.inventory().series().containsKey(rack)
+        return observed.inventory().series().containsKey(rack)
                 ? members.toList()
-                : members.sorted(Comparator.comparingInt(Look::number)).toList();
+                : members.sorted(Comparator.comparingInt(ObservedState::number)).toList();
     }
 
     private void shrink(String rack, int surplus) {
-        if (look.decision().getHoldsCount() > 0) {
+        if (observed.decision().getHoldsCount() > 0) {
             return;
         }
-        if (look.cluster().getMoves() > 0) {
+        if (observed.cluster().getMoves() > 0) {
             note("nodes leave when the present transfers are complete");
             return;
         }
         int floor = Math.max(
-                look.cluster().getReplicas(), look.decision().getSettings().getLeast());
-        int count = Math.max(0, Math.min(surplus, look.decision().getNodes() - leaving.size() - floor));
+                observed.cluster().getReplicas(),
+                observed.decision().getSettings().getLeast());
+        int count = Math.max(0, Math.min(surplus, observed.decision().getNodes() - leaving.size() - floor));
         List<Member> candidates = oldestFirst(rack).stream()
-                .filter(member -> Look.isNormal(member) && Look.serves(rack, member.getRack()))
+                .filter(member -> ObservedState.isNormal(member) && ObservedState.serves(rack, member.getRack()))
                 .toList();
         if (candidates.size() < count) {
             note(count + " nodes are not needed, but only " + candidates.size() + " are on machines of this provider");
@@ -250,13 +287,22 @@ final class Step {
     }
 
     private void decideCommits() {
-        GetAutoscaleResponse decision = look.decision();
+        GetAutoscaleResponse decision = observed.decision();
         Optional<GetAutoscaleResponse.Hold> held = joinsHeld();
         if (decision.getNeeded() < decision.getNodes() || decision.getWanted() < decision.getNodes()) {
-            held = look.hold(hold -> true);
+            held = observed.hold(hold -> true);
         }
         held.ifPresent(hold -> note(hold.getBecause()));
         if (joinsHeld().isPresent()) {
+            if (!dropped.isEmpty() && observed.hold(Plan::holdsAllCommits).isEmpty()) {
+                joining.clear();
+                returned.clear();
+                plan(
+                        observed.cluster().getMembersList().stream()
+                                .filter(ObservedState::isJoining)
+                                .toList(),
+                        List.of());
+            }
             return;
         }
         // In an uneven cluster, one rack may grow while another shrinks. Growing comes first.
@@ -264,11 +310,11 @@ final class Step {
             leaving.clear();
         }
         List<Member> dead =
-                look.active().stream().filter(this::diedWhileJoining).toList();
-        List<Member> others = look.cluster().getMembersList().stream()
-                .filter(member -> Look.isJoining(member) && !joining.contains(member))
+                observed.active().stream().filter(this::diedWhileJoining).toList();
+        List<Member> others = observed.cluster().getMembersList().stream()
+                .filter(member -> ObservedState.isJoining(member) && !joining.contains(member))
                 .toList();
-        boolean urgent = !staying.isEmpty() || !leaving.isEmpty() || !dead.isEmpty();
+        boolean urgent = !staying.isEmpty() || !leaving.isEmpty() || !dead.isEmpty() || !dropped.isEmpty();
         if (!joining.isEmpty() && !urgent && moreAreComing && !hasWaited(joining, timing.gathering())) {
             note(ids(joining) + " will join together with the nodes that still start, or after "
                     + words(timing.gathering()));
@@ -285,13 +331,16 @@ final class Step {
         List<Member> spare = new ArrayList<>();
         List<Member> foreign = new ArrayList<>();
         for (Member member : others) {
+            if (dropped.contains(member)) {
+                continue;
+            }
             if (isListed(member) && isReady(member)) {
                 spare.add(member);
             } else if (isListed(member) && isOverdue(member)) {
                 failed.add(member);
             } else if (member.hasStaged() && isReady(member) && !joining.isEmpty()) {
                 foreign.add(member);
-            } else if (member.hasStaged() && !Look.isDown(member)) {
+            } else if (member.hasStaged() && !ObservedState.isDown(member)) {
                 note(
                         isReady(member)
                                 ? "a commit would include the join of " + member.getId()
@@ -300,8 +349,8 @@ final class Step {
                 return;
             }
         }
-        String size = look.decision().getWanted() + " nodes are wanted, and there are "
-                + look.decision().getNodes();
+        String size = observed.decision().getWanted() + " nodes are wanted, and there are "
+                + observed.decision().getNodes();
         Draft draft = new Draft();
         draft.add(
                 joining,
@@ -314,8 +363,9 @@ final class Step {
         StagedChange.Builder leave = StagedChange.newBuilder().setLeave(StagedChange.Leave.getDefaultInstance());
         draft.add(leaving, leave, size);
         draft.add(spare, leave, ids(spare) + " came when no more nodes were wanted");
+        draft.add(dropped, leave, ids(dropped) + " cannot keep a machine");
         draft.add(failed, leave, ids(failed) + " did not become ready within " + words(timing.patience()));
-        Action.Commit without = draft.commit(failed.size());
+        ScalingAction.Commit without = draft.commit(failed.size());
         if (!dead.isEmpty()) {
             draft.add(
                     dead,
@@ -342,24 +392,31 @@ final class Step {
             }
         }
 
-        Action.Commit commit(int failures) {
-            return new Action.Commit(List.copyOf(changes), failures, String.join("; ", reasons));
+        ScalingAction.Commit commit(int failures) {
+            return new ScalingAction.Commit(List.copyOf(changes), failures, String.join("; ", reasons));
         }
     }
 
+    /** A member that is down, or whose load is unknown, only makes the wanted size uncertain. */
+    private static boolean holdsAllCommits(GetAutoscaleResponse.Hold hold) {
+        return hold.getHoldsJoins()
+                && hold.getReason() != HoldReason.HOLD_REASON_NODE_DOWN
+                && hold.getReason() != HoldReason.HOLD_REASON_WORK_UNKNOWN;
+    }
+
     private Optional<GetAutoscaleResponse.Hold> joinsHeld() {
-        return look.hold(GetAutoscaleResponse.Hold::getHoldsJoins);
+        return observed.hold(GetAutoscaleResponse.Hold::getHoldsJoins);
     }
 
     private boolean isListed(Member member) {
-        return look.machineOf(member).isPresent();
+        return observed.machineOf(member).isPresent();
     }
 
     static boolean isHeard(Member member) {
         return member.getReachable()
                 && member.getVerdict() == MemberVerdict.MEMBER_VERDICT_ALIVE
                 && member.getAccusersCount() == 0
-                && Look.silence(member).compareTo(LONGEST_SILENCE) <= 0;
+                && ObservedState.silence(member).compareTo(LONGEST_SILENCE) <= 0;
     }
 
     private boolean isReady(Member joiner) {
@@ -373,30 +430,30 @@ final class Step {
     /** Whether one of these joining nodes has. Heartbeats tell it without memory, but come faster while the ring changes. */
     private boolean hasWaited(List<Member> joiners, Duration time) {
         return joiners.stream().anyMatch(member -> {
-            boolean oldMachine = look.machineOf(member)
-                    .filter(machine -> memory.age(machine, look.now()).compareTo(time) >= 0)
+            boolean oldMachine = observed.machineOf(member)
+                    .filter(machine -> state.age(machine, observed.now()).compareTo(time) >= 0)
                     .isPresent();
-            boolean neverHeard = Look.isDown(member) && !member.hasHeartbeatAge();
+            boolean neverHeard = ObservedState.isDown(member) && !member.hasHeartbeatAge();
             return isTroubledFor(member, time)
                     || oldMachine && (neverHeard || member.getHeartbeat() >= time.toSeconds());
         });
     }
 
     private boolean isTroubledFor(Member member, Duration time) {
-        return memory.troubledFor(member, look.now()).compareTo(time) >= 0
-                || Look.silence(member).compareTo(time) >= 0;
+        return state.troubledFor(member, observed.now()).compareTo(time) >= 0
+                || ObservedState.silence(member).compareTo(time) >= 0;
     }
 
     private boolean diedWhileJoining(Member member) {
-        return Look.isNormal(member)
-                && Look.isDown(member)
+        return ObservedState.isNormal(member)
+                && ObservedState.isDown(member)
                 && member.getSlots() < member.getSlotsArriving()
                 && isListed(member)
                 && isTroubledFor(member, timing.patience());
     }
 
     private void note(String because) {
-        actions.add(new Action.Wait(because));
+        actions.add(new Wait(WaitReason.SCALING, because));
     }
 
     private static String ids(List<Member> members) {

@@ -1,16 +1,18 @@
 package dev.quorate.cli.kubernetes;
 
-import dev.quorate.cli.autoscale.Caretaker;
-import dev.quorate.cli.autoscale.Journal;
+import dev.quorate.cli.autoscale.ManagedInstallation;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.KubernetesApi;
 import dev.quorate.cli.machines.KubernetesMachines;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
+import dev.quorate.cli.reconcile.Controller;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
+import dev.quorate.proto.admin.v1.Member;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.Security;
@@ -18,39 +20,39 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.ToIntBiFunction;
 
-/** Connects {@link Upkeep} with the API server, the nodes and the autoscaler. */
-public final class InstallationCaretaker implements Caretaker {
+/** Connects {@link InstallationController} with the API server, the nodes and the autoscaler. */
+public final class ChartInstallation implements ManagedInstallation {
     /** Runs a command of kvctl in this process, and throws {@link CommandFailure} unless it succeeds. */
     interface Commands {
         void run(List<String> arguments);
     }
 
     private final NodeCalls nodes;
-    private final Upkeep upkeep;
+    private final InstallationController controller;
     private final Machines machines;
 
-    private InstallationCaretaker(Installation installation, KubernetesApi api, NodeCalls nodes, boolean acts) {
+    private ChartInstallation(Installation installation, KubernetesApi api, NodeCalls nodes) {
         ApiPaths paths = new ApiPaths(api.namespace());
-        Site site =
-                new RealSite(new ResourceReader(api::get, paths, installation), new ResourceWriter(api, paths), nodes);
+        Site site = new RealSite(
+                new ResourceReader(api::get, paths, installation), new ResourceWriter(api, paths, installation), nodes);
         List<String> sets = installation.racks().stream()
                 .map(rack -> rack.name() + "=" + rack.statefulSet())
                 .toList();
         this.nodes = nodes;
-        this.upkeep = new Upkeep(installation, site, Instant::now, acts);
-        this.machines = new PatientMachines(new KubernetesMachines(api, sets), upkeep);
+        this.controller = new InstallationController(installation, site, Instant::now);
+        this.machines = new PatientMachines(new KubernetesMachines(api, sets), controller);
     }
 
     /** @param kvctl runs a command, and returns its exit code */
-    public static Caretaker.Opener opener(ToIntBiFunction<Terminal, String[]> kvctl) {
-        return (file, api, options, acts) -> {
+    public static ManagedInstallation.Opener opener(ToIntBiFunction<Terminal, String[]> kvctl) {
+        return (file, api, options) -> {
             // A pod that restarts keeps its name, and gets another address.
             Security.setProperty("networkaddress.cache.ttl", "1");
             Security.setProperty("networkaddress.cache.negative.ttl", "1");
             Installation installation = Installation.read(file);
             Commands commands = arguments -> run(kvctl, options.terminal(), arguments);
-            return new InstallationCaretaker(
-                    installation, api, new NodeCalls(installation, api.namespace(), options.timeout(), commands), acts);
+            return new ChartInstallation(
+                    installation, api, new NodeCalls(installation, api.namespace(), options.timeout(), commands));
         };
     }
 
@@ -78,13 +80,23 @@ public final class InstallationCaretaker implements Caretaker {
     }
 
     @Override
-    public boolean step(Journal journal) throws InterruptedException {
-        return upkeep.step(journal);
+    public Controller<?> controller() {
+        return controller;
+    }
+
+    @Override
+    public boolean hasCluster() {
+        return controller.hasCluster();
+    }
+
+    @Override
+    public boolean isConfigured() {
+        return controller.isConfigured();
     }
 
     @Override
     public boolean isReady() {
-        return upkeep.isReady();
+        return controller.isReady();
     }
 
     @Override
@@ -104,26 +116,32 @@ public final class InstallationCaretaker implements Caretaker {
         }
 
         @Override
-        public void change(Task.OfKubernetes task) throws IOException, InterruptedException {
-            writer.perform(task);
+        public CheckDiskRemovalResponse checkDisk(Answers answers, Member member) {
+            return nodes.checkDisk(answers, member);
         }
 
         @Override
-        public void call(Task.OfCluster task) {
-            nodes.perform(task);
+        public void change(InstallationAction.OfKubernetes action) throws IOException, InterruptedException {
+            writer.perform(action);
+        }
+
+        @Override
+        public void call(InstallationAction.OfCluster action) {
+            nodes.perform(action);
         }
     }
 
-    /** The autoscaler's pods, whose orders pass {@link Upkeep#prepareOrder}. */
-    private record PatientMachines(Machines pods, Upkeep upkeep) implements Machines {
+    /** The autoscaler's pods, whose orders pass {@link InstallationController#prepareOrder}. */
+    private record PatientMachines(Machines pods, InstallationController controller) implements Machines {
         @Override
         public Inventory list() throws IOException, InterruptedException {
-            return pods.list();
+            Inventory listed = pods.list();
+            return new Inventory(listed.machines(), listed.racks(), listed.series(), controller.unschedulablePods());
         }
 
         @Override
         public void total(String rack, int machines) throws IOException, InterruptedException {
-            upkeep.prepareOrder(rack, machines);
+            controller.prepareOrder(rack, machines);
             pods.total(rack, machines);
         }
 

@@ -1,50 +1,58 @@
-package dev.quorate.cli.autoscale;
+package dev.quorate.cli.reconcile;
 
 import dev.quorate.certificates.PemException;
-import dev.quorate.cli.autoscale.Controller.Event;
 import dev.quorate.cli.machines.Machines;
+import dev.quorate.cli.reconcile.Action.Wait;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The log of a loop that polls. It leaves out what the step before has said too. */
-public final class Journal {
+/** The log of a {@link Reconciler}, and the waits of its present round. It leaves out what the round before has said too. */
+final class Journal {
     private final Consumer<Event> log;
     private final Runnable onError;
 
     private Set<Event> former = Set.of();
     private Set<Event> events = new HashSet<>();
+    private final List<Wait> waits = new ArrayList<>();
 
-    public Journal(Consumer<Event> log, Runnable onError) {
+    Journal(Consumer<Event> log, Runnable onError) {
         this.log = log;
         this.onError = onError;
     }
 
-    public void beginStep() {
+    void beginRound() {
         former = events;
         events = new HashSet<>();
+        waits.clear();
     }
 
-    /** In this step. */
     boolean hasFailed() {
         return events.stream().anyMatch(event -> event.kind() == Event.Kind.FAILS);
     }
 
-    public interface Attempt {
-        boolean make() throws IOException, InterruptedException;
+    List<Wait> waits() {
+        return List.copyOf(waits);
     }
 
-    /** Logs a failure, and then returns false. */
-    public boolean attempt(String what, Attempt attempt) throws InterruptedException {
+    interface Attempt<T> {
+        T make() throws IOException, InterruptedException;
+    }
+
+    /** Logs a failure, and then returns nothing. */
+    <T> Optional<T> attempt(String what, Attempt<T> attempt) throws InterruptedException {
         try {
-            return attempt.make();
+            return Optional.of(attempt.make());
         } catch (Machines.NotYet later) {
-            report(Event.Kind.WAITS, "cannot " + what + " yet: " + later.getMessage());
+            report(new Wait(WaitReason.CALL, "cannot " + what + " yet: " + later.getMessage()));
         } catch (CommandFailure failure) {
             if (failure.text().contains("[PLAN_STALE]")) {
-                report(Event.Kind.WAITS, "cannot " + what + " yet: the ring has changed since the plan");
+                report(new Wait(WaitReason.CALL, "cannot " + what + " yet: the ring has changed since the plan"));
             } else {
                 error(what, failure.text() + (failure.nextStep() == null ? "" : "; next: " + failure.nextStep()));
             }
@@ -53,15 +61,21 @@ public final class Journal {
         } catch (IOException | RuntimeException e) {
             error(what, e.toString());
         }
-        return false;
+        return Optional.empty();
     }
 
     private void error(String what, String cause) {
         onError.run();
+        waits.add(new Wait(WaitReason.CALL, cause));
         report(Event.Kind.FAILS, "cannot " + what + ": " + cause);
     }
 
-    public void report(Event.Kind kind, String text) {
+    void report(Wait wait) {
+        waits.add(wait);
+        report(Event.Kind.WAITS, wait.words());
+    }
+
+    void report(Event.Kind kind, String text) {
         Event event = new Event(kind, text);
         if (events.add(event) && !former.contains(event)) {
             log.accept(event);

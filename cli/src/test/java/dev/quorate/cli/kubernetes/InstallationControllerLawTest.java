@@ -9,13 +9,14 @@ import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The controller never deletes a claim outside its two cases, stops a second node, or bootstraps over data. {@link ModelSite} has those checks. */
-class UpkeepLawTest {
+/** The controller never deletes a claim outside its two cases, loses an acknowledged write, stops a second node, or bootstraps over data. {@link ModelSite} has those checks. */
+class InstallationControllerLawTest {
     private static final int SEEDS = 50;
     private static final int SEARCHED_SEEDS = 500;
 
@@ -28,7 +29,23 @@ class UpkeepLawTest {
     @Test
     @Tag("full")
     void itDoesNoHarmUnderFaultsAndStaleAnswersAndFinishesAfterThem() {
-        Seeds.forEachSeed(SEEDS, UpkeepLawTest::stormAndHeal);
+        Seeds.forEachSeed(SEEDS, InstallationControllerLawTest::stormAndHeal);
+    }
+
+    private static int churnAndHeal(long seed) {
+        ModelRun run = new ModelRun(seed);
+        run.calmSteps(20, false);
+        run.churn(300);
+        run.healAndCheck();
+        return run.deletedClaims().size();
+    }
+
+    @Test
+    @Tag("full")
+    void noAcknowledgedWriteIsLostWhileMachinesComeAndGo() {
+        AtomicInteger deleted = new AtomicInteger();
+        Seeds.forEachSeed(SEEDS, seed -> deleted.addAndGet(churnAndHeal(seed)));
+        assertThat(deleted).as("deleted claims").hasPositiveValue();
     }
 
     @Test
@@ -61,7 +78,9 @@ class UpkeepLawTest {
 
         run.assertSettled();
         assertThat(run.deletedClaims()).as("killed at moment %d", moment).containsExactly("data-a-1", "data-b-0");
-        assertThat(run.site.done).filteredOn(Task.Evict.class::isInstance).hasSize(4);
+        assertThat(run.site.done)
+                .filteredOn(InstallationAction.Evict.class::isInstance)
+                .hasSize(4);
         return moments.get();
     }
 
@@ -75,9 +94,6 @@ class UpkeepLawTest {
         "IGNORES_RESCUED_WRITES, 2, outside the two cases",
         "TRUSTS_THE_MARKS_OF_ANOTHER_NODE, 8, outside the two cases",
         "IGNORES_OTHER_PODS, 1, outside the two cases",
-        "NO_TIME_TO_RETURN, 1, outside the two cases",
-        "NO_GATE, 15, outside the two cases",
-        "IGNORES_THE_PAUSE, 1, outside the two cases",
         "TRUSTS_THE_PROBES, 4, a second node is stopped",
         "IGNORES_HINTS, 1, a second node is stopped",
         "DELETES_UNREADY_PODS, 1, a pod that serves is deleted",
@@ -85,12 +101,30 @@ class UpkeepLawTest {
         "GIVES_TOKENS_AGAIN, 1, a revoked token returns",
     })
     void theSeedsCatch(String mistake, long firstSeed, String damage) {
+        assertCaught(mistake, firstSeed, InstallationControllerLawTest::stormAndHeal, damage);
+    }
+
+    @ParameterizedTest
+    @WithMistakes
+    @CsvSource({
+        "ASKS_ONLY_MEMBERS_THAT_SHARE_SLOTS, 1",
+        "COUNTS_WHILE_ANOTHER_MEMBER_IS_DOWN, 1",
+        "SHORT_WAIT_FOR_A_SILENT_MEMBER, 1",
+        "HINTS_ARE_NOT_AWAITED, 1",
+        "EXCHANGES_ARE_NOT_AWAITED, 1",
+        "IGNORES_THE_VERDICT, 1",
+    })
+    void aWeakerRuleLosesAWrite(String mistake, long firstSeed) {
+        assertCaught(mistake, firstSeed, InstallationControllerLawTest::churnAndHeal, "an acknowledged write is lost");
+    }
+
+    private static void assertCaught(String mistake, long firstSeed, LongConsumer life, String damage) {
         AtomicLong seed = new AtomicLong(firstSeed - 1);
         Planted.during(
                 mistake,
                 () -> assertThatThrownBy(() -> {
                             while (seed.incrementAndGet() < firstSeed + SEARCHED_SEEDS) {
-                                stormAndHeal(seed.get());
+                                life.accept(seed.get());
                             }
                         })
                         .hasMessageContaining(damage));

@@ -3,29 +3,35 @@ package dev.quorate.cli.kubernetes;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.kubernetes.Resources.Marks;
 import dev.quorate.cli.kubernetes.Resources.Ref;
+import dev.quorate.cli.reconcile.Action;
 import dev.quorate.proto.admin.v1.UpdateUserRequest;
 import dev.quorate.proto.admin.v1.User;
 import java.util.List;
 
-/** One thing that the controller does. It can be repeated, and names the state of the object for which it was decided. */
-sealed interface Task {
-    /** For the log: an imperative, or the reason of a wait. */
-    String words();
+/** One thing that the chart's controller does. It names the state of the object for which it was decided. */
+sealed interface InstallationAction extends Action {
+    /** An action for the API server. */
+    sealed interface OfKubernetes extends InstallationAction {}
 
-    /** A task for the API server. */
-    sealed interface OfKubernetes extends Task {}
-
-    /** A task for the nodes. */
-    sealed interface OfCluster extends Task {}
-
-    /** @param delaysReadiness false for what the values do not ask for */
-    record Wait(String words, boolean delaysReadiness) implements Task {
-        Wait(String words) {
-            this(words, true);
+    /** An action for the nodes. A restore may take hours. */
+    sealed interface OfCluster extends InstallationAction {
+        @Override
+        default boolean mayTakeLong() {
+            return true;
         }
     }
 
-    record Exit(String words) implements Task {}
+    /** These depend on more than the object that they name. */
+    @Override
+    default boolean isIrreversible() {
+        return this instanceof DeleteClaim
+                || this instanceof Evict
+                || this instanceof InitCluster
+                || this instanceof CreateAuthority;
+    }
+
+    /** Creates the Secret without contents, unless it exists, and annotates it so that no tool deletes it. */
+    record ApplySecret(String name, String words) implements OfKubernetes {}
 
     record CreateAuthority(Ref secret, String words) implements OfKubernetes {}
 
@@ -43,6 +49,7 @@ sealed interface Task {
     /** Passes the disruption budget by, so it is only for a pod that serves nobody. */
     record DeletePod(Ref pod, String words) implements OfKubernetes {}
 
+    /** Also annotates it so that no tool deletes it. */
     record MarkClaim(Ref claim, Marks marks, String words) implements OfKubernetes {}
 
     record EnlargeClaim(Ref claim, long bytes, String words) implements OfKubernetes {}
@@ -50,7 +57,7 @@ sealed interface Task {
     record DeleteClaim(Ref claim, String words) implements OfKubernetes {}
 
     /** @param snapshot empty for a cluster without data */
-    record Found(int nodes, String snapshot, String words) implements OfCluster {}
+    record InitCluster(int nodes, String snapshot, String words) implements OfCluster {}
 
     record Configure(List<String> options, String words) implements OfCluster {}
 

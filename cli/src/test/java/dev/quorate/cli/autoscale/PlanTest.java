@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.machines.Inventory;
 import dev.quorate.cli.machines.Machine;
+import dev.quorate.cli.reconcile.Action;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.HoldReason;
@@ -25,14 +26,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a controller that has just started does with what it sees. */
-class StepTest {
+class PlanTest {
     private static final Timing TIMING = new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
     private final ModelCluster cluster = new ModelCluster();
     private final List<Machine> machines = new ArrayList<>();
     private Map<String, String> series = Map.of();
+    private List<String> unschedulable = List.of();
     private @Nullable String datacenter;
-    private Memory memory = Memory.NONE;
+    private ControllerState state = ControllerState.NONE;
 
     /**
      * @param beyondThree the machines after those of n1 to n3. "empty:60" was ordered 60 s ago. The others have a member: "joining:20" started 20 s ago,
@@ -64,29 +66,30 @@ class StepTest {
         }
     }
 
-    private Look look() {
-        return new Look(
-                new Inventory(machines, List.of(), series),
+    private ObservedState observed() {
+        ObservedState observed = new ObservedState(
+                new Inventory(machines, List.of(), series, unschedulable),
                 cluster.members(),
                 cluster.decision(),
                 datacenter,
                 cluster.now);
+        return observed.with(ScalingController.disksOf(observed, cluster), List.of());
     }
 
     private List<Action> actions() {
-        memory = memory.after(look());
-        return Step.after(look(), memory, TIMING);
+        state = state.after(observed());
+        return Plan.after(observed(), state, TIMING);
     }
 
     private String done() {
         return actions().stream()
                 .filter(action -> !(action instanceof Action.Wait))
-                .map(Action::words)
+                .map(Action::command)
                 .collect(Collectors.joining("; "));
     }
 
     private String reasons() {
-        return actions().stream().map(Action::because).collect(Collectors.joining("; "));
+        return actions().stream().map(Action::words).collect(Collectors.joining("; "));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -128,7 +131,7 @@ class StepTest {
         cluster.least = 1;
         cluster.wanted.put("rack1", wanted);
         assertThat(done()).as(situation).isEqualTo(expected);
-        assertThat(actions()).noneMatch(action -> action.because().isBlank());
+        assertThat(actions()).noneMatch(action -> action.words().isBlank());
     }
 
     @ParameterizedTest
@@ -153,9 +156,11 @@ class StepTest {
         given("silent:" + seconds);
         GetClusterResponse.Builder members = cluster.members().toBuilder();
         members.getMembersBuilder(3).clearHeartbeat().clearHeartbeatAge();
-        Look look = new Look(new Inventory(machines), members.build(), cluster.decision(), null, cluster.now);
-        assertThat(Step.after(look, memory.after(look), TIMING).stream()
-                        .map(Action::words)
+        ObservedState observed =
+                new ObservedState(new Inventory(machines), members.build(), cluster.decision(), null, cluster.now);
+        assertThat(Plan.after(observed, state.after(observed), TIMING).stream()
+                        .filter(ScalingAction.class::isInstance)
+                        .map(Action::command)
                         .findFirst()
                         .orElse("wait"))
                 .isEqualTo(expected);
@@ -173,9 +178,9 @@ class StepTest {
     void threeFailuresInAnHourStopOrdersForAnHour() {
         given("");
         cluster.wanted.put("rack1", 4);
-        memory = memory.failed(1, cluster.now.minusSeconds(3_600)).failed(2, cluster.now);
+        state = state.failed(1, cluster.now.minusSeconds(3_600)).failed(2, cluster.now);
         assertThat(done()).startsWith("ask");
-        memory = memory.failed(1, cluster.now);
+        state = state.failed(1, cluster.now);
         cluster.now = cluster.now.plusSeconds(3_599);
         assertThat(done()).isEmpty();
         assertThat(reasons()).contains("MACHINES_FAIL");
@@ -252,6 +257,47 @@ class StepTest {
         assertThat(done()).isEqualTo("ask for 5 machines in rack1");
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            no pod is ordered              | false | ''                 | ''
+            one that starts is released    | false | empty:5            | release m-3
+            one that waits leaves first    | false | joining:20         | commit leave n4
+            also one that is not ready     | false | joining:1          | commit leave n4
+            also while joins are held      | true  | joining:20         | commit leave n4
+            and is released after that     | true  | left               | release m-3
+            a member stays                 | false | normal joining:20  | commit leave n5
+            """)
+    void aMemberWhosePodHasNoMachineGetsItBack(
+            String situation, boolean holdsJoins, String beyondThree, String expected) {
+        given(beyondThree);
+        series = Map.of("rack1", "m");
+        unschedulable = List.of("m-0");
+        cluster.wanted.put("rack1", 6);
+        cluster.hold(HoldReason.HOLD_REASON_NODE_DOWN, holdsJoins);
+        assertThat(done()).as(situation).isEqualTo(expected);
+    }
+
+    @Test
+    void theReplacementOfAnOverdueMemberJoinsAlthoughItsPodHasNoMachine() {
+        given("joining:20");
+        series = Map.of("rack1", "m");
+        unschedulable = List.of("m-0");
+        cluster.wanted.put("rack1", 4);
+        cluster.overdue.add("n1");
+        assertThat(done()).isEqualTo("commit join n4");
+    }
+
+    @Test
+    void aNodeThatWasAdmittedWhileItsPodWasReleasedLeavesTheRing() {
+        given("silent:20");
+        series = Map.of("rack1", "m");
+        machines.remove(3);
+        cluster.hold(HoldReason.HOLD_REASON_NODE_DOWN, true);
+        assertThat(done()).isEqualTo("commit leave n4");
+        cluster.hold(HoldReason.HOLD_REASON_CHANGES_STAGED, true);
+        assertThat(done()).as("the commit would include an operator's changes").isEmpty();
+    }
+
     @Test
     void aMachineWithTheNameOfOneThatLeftGetsTimeToStart() {
         given("left");
@@ -277,36 +323,37 @@ class StepTest {
     @Test
     void aPlanIsRefusedIfItDoesMoreThanWasAskedOrFillsADisk() {
         given("normal silent:20");
-        Look look = look();
+        ObservedState observed = observed();
         StagedChange leave = StagedChange.newBuilder()
                 .setNode("n4")
                 .setLeave(StagedChange.Leave.getDefaultInstance())
                 .build();
         GetPlanResponse plan = cluster.plan(List.of(leave));
-        assertThat(PlanCheck.objection(look, List.of(leave), plan)).isEmpty();
-        assertThat(PlanCheck.objection(look, List.of(), plan)).contains("a change of n4 was staged meanwhile");
+        assertThat(PlanCheck.objection(observed, List.of(leave), plan)).isEmpty();
+        assertThat(PlanCheck.objection(observed, List.of(), plan)).contains("a change of n4 was staged meanwhile");
 
         GetPlanResponse.Builder checked = plan.toBuilder().setChecksDisks(true);
         checked.addOverfillsBuilder().setNode("n2").setPeakBytes(900).setDiskBytes(1000);
-        assertThat(PlanCheck.objection(look, List.of(leave), checked.build()))
+        assertThat(PlanCheck.objection(observed, List.of(leave), checked.build()))
                 .contains("n2 would hold 900 B, more than 85 % of its 1000 B");
 
         // A node of release 1.1.0 does not check the disks itself.
-        GetClusterResponse.Builder small = look.cluster().toBuilder();
+        GetClusterResponse.Builder small = observed.cluster().toBuilder();
         small.getMembersBuilder(0).getWorkBuilder().setDiskBytes(1000);
         GetPlanResponse.Builder full = plan.toBuilder();
         full.getNodesBuilder(0).setSlotsIn(1).setPeakBytes(851);
         assertThat(PlanCheck.objection(
-                        new Look(look.inventory(), small.build(), look.decision(), null, look.now()),
+                        new ObservedState(
+                                observed.inventory(), small.build(), observed.decision(), null, observed.now()),
                         List.of(leave),
                         full.build()))
                 .contains("n1 would hold 851 B, more than 85 % of its 1000 B");
 
         cluster.nodes.get(4).died = null;
-        assertThat(PlanCheck.objection(look, List.of(leave), cluster.plan(List.of(leave))))
+        assertThat(PlanCheck.objection(observed, List.of(leave), cluster.plan(List.of(leave))))
                 .contains("the plan would give slots to n5 too");
         cluster.nodes.get(4).status = MEMBER_STATUS_NORMAL;
-        assertThat(PlanCheck.objection(look, List.of(leave), cluster.plan(List.of(leave))))
+        assertThat(PlanCheck.objection(observed, List.of(leave), cluster.plan(List.of(leave))))
                 .contains("n5 has changed meanwhile");
     }
 }

@@ -1,18 +1,22 @@
-package dev.quorate.cli.autoscale;
+package dev.quorate.cli.reconcile;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
-/** The numbers of one controller, for Prometheus. The controller writes them, and the threads of the HTTP server read them. */
-final class ControllerMetrics {
+/** The numbers of one process, for Prometheus. Its controllers write them, and the threads of the HTTP server read them. */
+public final class ControllerMetrics {
     private static final int MOST_SCRAPERS = 16;
 
     private final AtomicLong machines = new AtomicLong();
@@ -20,25 +24,31 @@ final class ControllerMetrics {
     private final AtomicLong failedMachines = new AtomicLong();
     private final AtomicLong keptMachines = new AtomicLong();
     private final AtomicLong errors = new AtomicLong();
+    // By controller, those of its last round.
+    private final Map<String, List<Action.Wait>> waits = new ConcurrentHashMap<>();
 
-    void looked(int listed, Instant now) {
+    public void looked(int listed, Instant now) {
         machines.set(listed);
         lastLookSeconds.set(now.getEpochSecond());
     }
 
-    void keeps(int count) {
+    public void keeps(long count) {
         keptMachines.set(count);
     }
 
-    void failed(int count) {
+    public void failed(int count) {
         failedMachines.addAndGet(count);
+    }
+
+    void waits(String controller, List<Action.Wait> ofLastRound) {
+        waits.put(controller, ofLastRound);
     }
 
     void error() {
         errors.incrementAndGet();
     }
 
-    String page() {
+    public String page() {
         return metric("machines", "gauge", "Machines that the provider listed last", machines)
                 + metric(
                         "machines_kept",
@@ -55,7 +65,26 @@ final class ControllerMetrics {
                         "autoscale_last_look_seconds",
                         "gauge",
                         "Unix time at which provider and cluster last answered",
-                        lastLookSeconds);
+                        lastLookSeconds)
+                + waits();
+    }
+
+    /** There is at most one series for each reason and pod, claim or machine. */
+    private String waits() {
+        String name = "quorate_controller_waits";
+        return waits.values().stream()
+                .flatMap(List::stream)
+                .map(wait -> name + "{reason=\"" + wait.reason().label() + "\",subject=\"" + escaped(wait.subject())
+                        + "\"} 1\n")
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(
+                        "", "# HELP " + name + " 1 for each wait of the last round\n# TYPE " + name + " gauge\n", ""));
+    }
+
+    /** A provider may give its machines any name. */
+    private static String escaped(String label) {
+        return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
     private static String metric(String name, String type, String help, AtomicLong value) {
@@ -63,7 +92,7 @@ final class ControllerMetrics {
         return "# HELP " + full + " " + help + "\n# TYPE " + full + " " + type + "\n" + full + " " + value + "\n";
     }
 
-    static void addReadiness(HttpServer server, BooleanSupplier isReady) {
+    public static void addReadiness(HttpServer server, BooleanSupplier isReady) {
         server.createContext("/readyz", exchange -> {
             try (exchange) {
                 exchange.sendResponseHeaders(isReady.getAsBoolean() ? 200 : 503, -1);
@@ -72,7 +101,7 @@ final class ControllerMetrics {
     }
 
     /** Serves {@code /metrics} until the server is stopped. */
-    HttpServer serve(InetSocketAddress address) throws IOException {
+    public HttpServer serve(InetSocketAddress address) throws IOException {
         // A silent client would keep its thread for ever.
         System.setProperty("sun.net.httpserver.maxReqTime", "5");
         System.setProperty("sun.net.httpserver.maxRspTime", "5");
