@@ -451,3 +451,88 @@ tests:
             exp_annotations:
               summary: The cluster has given up the disk of a node. Its keys lack a replica until its machine, or a new one, starts.
               next: kvctl cluster status
+  # Each wait lasts, while its controller runs for only three minutes of every nine.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_controller_waits{job="quorate", reason="disk", subject="x"}', values: &restarts 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5 1x2 stale _x5}
+      - {series: 'quorate_controller_waits{job="quorate", reason="pod", subject="x"}', values: *restarts}
+      - {series: 'quorate_controller_waits{job="quorate", reason="volume", subject="x"}', values: *restarts}
+      - {series: 'quorate_controller_waits{job="quorate", reason="restart", subject="x"}', values: *restarts}
+      - {series: 'quorate_controller_waits{job="quorate", reason="token", subject="x"}', values: *restarts}
+      - {series: 'quorate_controller_waits{job="quorate", reason="installation", subject="x"}', values: *restarts}
+      - {series: 'quorate_controller_waits{job="quorate", reason="scaling", subject="x"}', values: *restarts}
+      - {series: 'quorate_controller_waits{job="quorate", reason="call", subject="x"}', values: *restarts}
+      - {series: 'quorate_autoscale_last_look_seconds{job="quorate"}', values: 0+60x10 stale}
+    alert_rule_test:
+      - {alertname: QuorateDiskKept, eval_time: 29m}
+      - alertname: QuorateDiskKept
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning, subject: x}
+            exp_annotations:
+              summary: The controller keeps x, which may have the only copy of writes. Its log says why, and names the command that ends the wait.
+              next: kvctl cluster status
+      - {alertname: QuoratePodAway, eval_time: 29m}
+      - alertname: QuoratePodAway
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical, subject: x}
+            exp_annotations:
+              summary: The pod x is not ready, which blocks all drains and restarts.
+              next: kubectl describe pod x
+      - {alertname: QuorateVolumeNotGrown, eval_time: 29m}
+      - alertname: QuorateVolumeNotGrown
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning, subject: x}
+            exp_annotations:
+              summary: The volume of x is smaller than its claim asks.
+              next: kubectl describe pvc x
+      - {alertname: QuorateRestartWaits, eval_time: 59m}
+      - alertname: QuorateRestartWaits
+        eval_time: 61m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning, subject: x}
+            exp_annotations:
+              summary: The pod x is outdated and cannot restart.
+              next: kvctl cluster status
+      - {alertname: QuorateTokenRevoked, eval_time: 29m}
+      - alertname: QuorateTokenRevoked
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning, subject: x}
+            exp_annotations:
+              summary: The token in the Secret x is no longer valid. Remove it there to get a new one.
+              next: kubectl edit secret x
+      - {alertname: QuorateInstallationIncomplete, eval_time: 29m}
+      - alertname: QuorateInstallationIncomplete
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: The installation is not as its values say.
+              next: kubectl logs -l app.kubernetes.io/component=controller
+      - {alertname: QuorateScalingWaits, eval_time: 119m}
+      - alertname: QuorateScalingWaits
+        eval_time: 121m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: Nodes cannot join or leave, or a machine brings no node.
+              next: kvctl autoscale status
+      - {alertname: QuorateControllerFails, eval_time: 29m}
+      - alertname: QuorateControllerFails
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: Calls of the controller keep failing or being refused. Its log names them.
+              next: kvctl autoscale status
+      - {alertname: QuorateControllerDown, eval_time: 39m}
+      - alertname: QuorateControllerDown
+        eval_time: 42m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: The controller has not observed the cluster for half an hour, so nothing restarts, scales or replaces its machines.
+              next: kvctl autoscale status

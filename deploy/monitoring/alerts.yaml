@@ -262,3 +262,67 @@ groups:
         annotations:
           summary: The cluster has had fewer nodes than it needs for 15 minutes.
           next: kvctl autoscale status
+      # A controller forgets how long it has waited when it restarts. The ten minutes bridge that gap, and count towards each alert's time.
+      - alert: QuorateDiskKept
+        expr: max by (job, subject) (max_over_time(quorate_controller_waits{reason="disk"}[10m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The controller keeps {{ $labels.subject }}, which may have the only copy of writes. Its log says why, and names the command that ends the wait.
+          next: kvctl cluster status
+      - alert: QuoratePodAway
+        expr: max by (job, subject) (max_over_time(quorate_controller_waits{reason="pod"}[10m])) > 0
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: The pod {{ $labels.subject }} is not ready, which blocks all drains and restarts.
+          next: kubectl describe pod {{ $labels.subject }}
+      - alert: QuorateVolumeNotGrown
+        expr: max by (job, subject) (max_over_time(quorate_controller_waits{reason="volume"}[10m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The volume of {{ $labels.subject }} is smaller than its claim asks.
+          next: kubectl describe pvc {{ $labels.subject }}
+      - alert: QuorateRestartWaits
+        expr: max by (job, subject) (max_over_time(quorate_controller_waits{reason="restart"}[10m])) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The pod {{ $labels.subject }} is outdated and cannot restart.
+          next: kvctl cluster status
+      - alert: QuorateTokenRevoked
+        expr: max by (job, subject) (max_over_time(quorate_controller_waits{reason="token"}[10m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The token in the Secret {{ $labels.subject }} is no longer valid. Remove it there to get a new one.
+          next: kubectl edit secret {{ $labels.subject }}
+      - alert: QuorateInstallationIncomplete
+        expr: max by (job) (max_over_time(quorate_controller_waits{reason="installation"}[10m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The installation is not as its values say.
+          next: kubectl logs -l app.kubernetes.io/component=controller
+      - alert: QuorateScalingWaits
+        expr: max by (job) (max_over_time(quorate_controller_waits{reason="scaling"}[10m])) > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: Nodes cannot join or leave, or a machine brings no node.
+          next: kvctl autoscale status
+      - alert: QuorateControllerFails
+        expr: max by (job) (max_over_time(quorate_controller_waits{reason="call"}[10m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Calls of the controller keep failing or being refused. Its log names them.
+          next: kvctl autoscale status
+      - alert: QuorateControllerDown
+        expr: time() - max by (job) (max_over_time(quorate_autoscale_last_look_seconds[12h])) > 600
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: The controller has not observed the cluster for half an hour, so nothing restarts, scales or replaces its machines.
+          next: kvctl autoscale status

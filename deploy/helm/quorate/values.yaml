@@ -19,7 +19,7 @@ nodes:
   min: 3
   # Above min, the cluster follows its data and its traffic. 0 means the same as min.
   max: 0
-  # How long a node may be down, or its machine gone, before it is given up. 0s means never.
+  # How long a node may be down before it is given up. 0s means never. A drained node whose machine is gone waits two minutes.
   replaceAfter: 2h
   # The contents of kvnode.yaml, such as {replication: {maxRecord: 1MiB}}. Pass secrets by env or envFrom.
   config: {}
@@ -51,6 +51,8 @@ volumes:
   enlargeTo: ""
   # CSI drivers whose volumes end with their machine, such as topolvm.io. Volumes of the kinds local and hostPath always count.
   localDrivers: []
+  # With false, the controller deletes no claim. Its log then says when one may go, and names the command.
+  deleteClaims: true
 
 # By name, the options of 'kvctl bucket create', such as {sessions: {type: latest, ttl: 30m}}. A bucket that exists stays as it is.
 buckets: {}
@@ -63,7 +65,7 @@ snapshots:
   store: ""
   # In place of store: a claim with the mode ReadWriteMany, which the user 10001 may write.
   claim: ""
-  # Adds a CronJob, such as "17 3 * * *".
+  # Adds a CronJob, such as "17 3 * * *". A job that still runs at the next time is replaced, so leave it long enough.
   schedule: ""
   keep: 14d
 

@@ -84,6 +84,7 @@
   "users": {{ include "quorate.users" . }},
   "claimSize": {{ toJson .Values.volumes.enlargeTo }},
   "readsNodes": {{ .Values.clusterWide.readNodes }},
+  "keepsClaims": {{ eq (toJson .Values.volumes.deleteClaims) "false" }},
   "localDrivers": {{ toJson .Values.volumes.localDrivers }}
 }
 {{- end }}

@@ -15,10 +15,11 @@ rules:
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, patch], resourceNames: [{{ $name }}]}
   - {apiGroups: [""], resources: [pods], verbs: [list, delete]}
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
-  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch, delete]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch{{ if ne (toJson .Values.volumes.deleteClaims) "false" }}, delete{{ end }}]}
+  # The chart renders no Secret, since a tool that replaces its objects would erase their contents.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [get, patch]
+    verbs: [get, create, patch]
     resourceNames:
       - {{ $name }}-ca
       {{- range include "quorate.users" . | fromJsonArray }}

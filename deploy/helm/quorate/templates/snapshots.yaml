@@ -5,7 +5,8 @@ metadata:
   {{- include "quorate.metadata" (list . "snapshots" "-snapshots") | nindent 2 }}
 spec:
   schedule: {{ quote .Values.snapshots.schedule }}
-  concurrencyPolicy: Forbid
+  # A job whose machine has died never ends, and Forbid would skip all later ones.
+  concurrencyPolicy: Replace
   jobTemplate:
     spec:
       backoffLimit: 3
