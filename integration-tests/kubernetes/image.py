@@ -17,19 +17,18 @@ VARIABLES = {
     "KVNODE_BUILD": "never",
     "KVNODE_OPTS": "-XX:TieredStopAtLevel=1",
     "KVCTL_TIMEOUT": "30s",
-    # On those cores, a node often stalls for the default of 100 ms. Each stall would leave hints, and no node leaves while one waits.
-    "QUORATE_REPLICATION_STAND_IN_AFTER": "1s",
 }
 
 # No registry has an image with this tag.
 MISSING = "missing"
 # An image with this tag has a kvctl that works, and a kvnode that exits at once.
 CRASHING = "crashing"
+# An image with this tag has the programs of an earlier release.
+FORMER = "former"
 
 
 class Image:
-    def __init__(self, archive: Path, work: Path) -> None:
-        usr = work / "image"
+    def __init__(self, archive: Path, usr: Path) -> None:
         self.package = usr / "lib/quorate"
         self.package.mkdir(parents=True)
         sh(f"tar -xf '{archive}' --strip-components=1", self.package)

@@ -8,6 +8,7 @@ import shlex
 import urllib.request
 
 from application import Application
+from image import FORMER
 from namespace import Namespace
 from pod import Pod
 from waiting import PATIENCE_SECONDS, Json, expect
@@ -50,6 +51,10 @@ class Installation(abc.ABC):
 
     def controller(self) -> Pod:
         return self.space.pod(f"{self.name}-controller.*")
+
+    def machine_of(self, pod: str) -> str:
+        """Empty if the pod has none, or does not exist."""
+        return str(self.space.objects("pods").get(pod, {}).get("spec", {}).get("nodeName", ""))
 
     def await_log(self, pattern: str) -> None:
         self.space.until(f"the controller logs '{pattern}'", lambda: re.search(pattern, self.controller().log.read_text()))
@@ -112,6 +117,11 @@ class Installation(abc.ABC):
         lost = keys - set(self.kvctl("scan --keys-only").split())
         expect(keys and not lost, f"{len(lost)} of {len(keys)} acknowledged keys are missing")
 
+    def await_all_keys(self) -> None:
+        """A scan misses the writes of a stand-in until their hints are delivered."""
+        keys = self.application.written()
+        self.space.until("a scan has all acknowledged keys", lambda: keys <= set(self.kvctl("scan --keys-only").split()), 5)
+
 
 class Chart(Installation):
     def __init__(self, space: Namespace, release: str = "db") -> None:
@@ -128,12 +138,24 @@ class Chart(Installation):
             "controller.options": ["--interval=3s", "--timeout=10s"],
         }
 
-    def helm(self, verb: str, changes: Json | None = None) -> str:
+    def helm(self, verb: str, changes: Json | None = None, chart: str = CHART) -> str:
         options = [f"--set-json={name}={json.dumps(value)}" for name, value in (self.values | (changes or {})).items()]
-        return f"helm {verb} {self.release} {CHART} {shlex.join(options)}"
+        return f"helm {verb} {self.release} {chart} {shlex.join(options)}"
 
     def install(self) -> None:
         self.space.shell(f"{self.helm('install')} {WAIT}")
+
+    def install_former(self) -> None:
+        expect(FORMER in self.machines.other_images, "name the tar.gz of an earlier release with --former")
+        chart = str(self.machines.other_images[FORMER].package / CHART)
+        self.space.shell(f"{self.helm('install', {'image.tag': FORMER}, chart)} {WAIT}")
+
+    def add_shared_claim(self, name: str) -> None:
+        spec = {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
+        self.space.create({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": spec})
+
+    def has_stored_snapshot(self) -> bool:
+        return any(job["status"].get("succeeded") for job in self.space.objects("jobs", "apis/batch/v1").values())
 
     def upgrade(self, changes: Json, wait: str = WAIT) -> None:
         self.values |= changes

@@ -6,7 +6,7 @@ from control_plane import ControlPlane
 from image import Image
 from names import Names
 from pod import Pod
-from waiting import Json, background, now
+from waiting import Json, background, now, sh
 
 HOST = "kubernetes.io/hostname"
 ZONE = "topology.kubernetes.io/zone"
@@ -18,12 +18,17 @@ class Machines:
     def __init__(self, api: ControlPlane, image: Image) -> None:
         self.api = api
         self.image = image
+        # By their tags.
+        self.other_images: dict[str, Image] = {}
         self.alive: set[str] = set()
         self.labels: dict[str, dict[str, str]] = {}
         # By uid, also those that have ended.
         self.pods: dict[str, Pod] = {}
         # As a cloud's disks do. HOST gives local disks.
         self.volumes_stay_in = ZONE
+        self.enlarges_volumes = False
+        # By the name of a claim. The others have all the room of the work folder.
+        self.volume_sizes: dict[str, str] = {}
         self.longest_probe_delay = 0.0
         # By the name of a pod.
         self.next_address: dict[str, str] = {}
@@ -42,6 +47,7 @@ class Machines:
     def reset(self) -> None:
         """Gives nine working machines in three zones."""
         self.longest_probe_delay = 0
+        self.enlarges_volumes = False
         self.add(OWN, "a")
         for number in range(9):
             self.add(f"m{number}", "abc"[number % 3])
@@ -77,12 +83,20 @@ class Machines:
         while True:
             for claim in list(self.claims.values()):
                 self.provide(claim["metadata"], claim["spec"])
+                if self.enlarges_volumes:
+                    self.enlarge(claim)
             for uid, pod in list(self.wanted.items()):
                 if pod["spec"].get("nodeName") in self.alive and not (uid in self.pods and self.pods[uid].powered):
                     number += 1
                     self.pods[uid] = Pod(self, pod, number)
                     background(self.pods[uid].live)
             time.sleep(0.3)
+
+    def enlarge(self, claim: Json) -> None:
+        wanted, metadata = claim["spec"]["resources"]["requests"], claim["metadata"]
+        if claim["status"].get("capacity", wanted) != wanted:
+            path = f"/api/v1/namespaces/{metadata['namespace']}/persistentvolumeclaims/{metadata['name']}/status"
+            self.api.call("PATCH", path, {"status": {"capacity": wanted}})
 
     def provide(self, metadata: Json, spec: Json) -> None:
         """All claims with ReadWriteMany get the same folder, as from one file server."""
@@ -91,6 +105,8 @@ class Machines:
         shared = "ReadWriteMany" in spec["accessModes"]
         if folder.exists() or not (machine or shared):
             return
+        if size := self.volume_sizes.pop(metadata["name"], None):
+            sh(f"mount --mkdir -t tmpfs -o size={size},mode=755 volume {folder}")
         (folder / "lost+found").mkdir(mode=0o700, parents=True)
         place: Json = {"key": HOST, "operator": "Exists"}
         if not shared:

@@ -71,8 +71,8 @@ class Namespace:
     def pod(self, pattern: str) -> Pod:
         return self.until(f"{pattern} runs", lambda: self.pods(pattern))[0]
 
-    def drain(self, machine: str) -> None:
-        self.shell(f"kubectl drain {machine} --delete-emptydir-data --timeout {PATIENCE_SECONDS}s")
+    def drain(self, machine: str, seconds: int = PATIENCE_SECONDS) -> None:
+        self.shell(f"kubectl drain {machine} --delete-emptydir-data --timeout {seconds}s")
 
     def start(self, name: str, command: str, secrets: list[str], account: str = "default") -> None:
         """Starts a pod of the user's own, with the files of these Secrets in /secret."""

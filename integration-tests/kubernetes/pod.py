@@ -135,7 +135,7 @@ class Pod:
     def start(self) -> subprocess.Popen[bytes]:
         entry_point = "false" if self.tag == image.CRASHING else "kvnode"
         command = map(self.expand, self.container.get("command", [entry_point]) + self.container.get("args", []))
-        mounts = [(source, target, "ro") for source, target in self.machines.image.mounts]
+        mounts = [(source, target, "ro") for source, target in self.machines.other_images.get(self.tag, self.machines.image).mounts]
         mounts += [
             (self.volumes.folders[each["name"]], each["mountPath"], "ro" if each.get("readOnly") else "rw")
             for each in self.container["volumeMounts"]

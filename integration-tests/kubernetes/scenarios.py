@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable
 
 import image
+import mishaps
 from installation import WAIT, Chart, Installation
 from machines import HOST, ZONE
 from namespace import Namespace
@@ -276,10 +277,11 @@ def larger_volumes(site: Chart) -> str:
     site.serve()
     pods = site.nodes()
     site.space.expect_refusal(site.helm("upgrade", {"volumes.size": "30Gi"}), "volumes.enlargeTo")
+    site.machines.enlarges_volumes = True
     site.upgrade({"volumes.enlargeTo": "30Gi"})
     claims = site.space.objects("persistentvolumeclaims")
-    sizes = {claims[f"data-{pod.name}"]["spec"]["resources"]["requests"]["storage"] for pod in pods}
-    expect(sizes == {"30Gi"}, f"the claims ask for {sizes}")
+    sizes = {claims[f"data-{pod.name}"]["status"]["capacity"]["storage"] for pod in pods}
+    expect(sizes == {"30Gi"}, f"the volumes have {sizes}")
     expect(site.nodes() == pods, "a pod has restarted")
     return ""
 
@@ -303,22 +305,18 @@ def reinstall(site: Chart) -> str:
 
 def snapshot(site: Chart) -> str:
     """The CronJob stores a snapshot. In another namespace, a wrong name gives no cluster, and the right one gives the data."""
-    spec = {"accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
-    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backups"}, "spec": spec}
-    site.space.create(claim)
+    site.add_shared_claim("backups")
     site.upgrade({"snapshots.claim": "backups"})
     site.serve()
     written = site.application.written()
     site.upgrade({"snapshots.schedule": "* * * * *"})
-    site.space.until(
-        "a job has succeeded", lambda: any(job["status"].get("succeeded") for job in site.space.objects("jobs", "apis/batch/v1").values())
-    )
+    site.space.until("a job has succeeded", site.has_stored_snapshot)
     name = site.kvctl("snapshot ls --stored").splitlines()[1].split()[0]
     copy = Chart(Namespace(site.machines, f"{site.space.name}-copy"))
     copy.values |= {"snapshots.claim": "backups", "nodes.min": len(site.nodes())}
     site.space.remove()
     try:
-        copy.space.create(claim)
+        copy.add_shared_claim("backups")
         for value, words in ("mistyped", "kvctl: .*mistyped"), ("", "restore of mistyped has not succeeded"):
             copy.upgrade({"restore.snapshot": value}, wait="")
             copy.await_log(words)
@@ -357,4 +355,5 @@ OF_THE_CHART: list[Callable[[Chart], str]] = [
     reinstall,
     snapshot,
     redis,
+    *mishaps.ALL,
 ]

@@ -3,6 +3,7 @@ package dev.quorate.integration.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.ThisRelease;
@@ -65,11 +66,47 @@ final class KubernetesIT {
         play("--manifests lost-claim+new-addresses+drain+rollout+autoscale");
     }
 
-    private void play(String arguments) throws IOException, InterruptedException {
+    @Test
+    void aNodePoolIsUpgradedWithoutForce() throws Exception {
+        play("pool-upgrade");
+    }
+
+    @Test
+    void machinesThatWereSwitchedOffKeepTheirClaims() throws Exception {
+        play("switched-off");
+    }
+
+    @Test
+    void machinesThatAnAddedPodHasTakenAreGivenBack() throws Exception {
+        play("taken-machine");
+    }
+
+    @Test
+    void toolsEraseNoKeyAndNoJobOrVolumeIsStuckUnnoticed() throws Exception {
+        play("forced-upgrade+argo-deletion+volume-not-grown+stuck-snapshot");
+    }
+
+    @Test
+    void toolsUpgradeThePreviousReleaseAndRollItBack() throws Exception {
+        play("former-release", "--former", FormerRelease.PREVIOUS.archive().toString());
+    }
+
+    @Test
+    void hintsForASlowNodeHoldUpNoRestart() throws Exception {
+        play("slow-node");
+    }
+
+    @Test
+    void hintsForAFullDiskHoldUpNoRestart() throws Exception {
+        play("full-disk");
+    }
+
+    private void play(String arguments, String... options) throws IOException, InterruptedException {
         Path rig = ThisRelease.CHECKOUT.resolve("integration-tests/kubernetes/run");
         List<String> command = new ArrayList<>(
                 List.of(rig.toString(), "--archive", ThisRelease.archive().toString()));
         command.addAll(List.of(arguments.split(" ")));
+        command.addAll(List.of(options));
 
         Ended ended = Programs.run(command, Map.of("TMPDIR", folder.toString()), folder, Duration.ofMinutes(35));
 

@@ -31,6 +31,8 @@ public enum FormerRelease {
     WITHOUT_SHARES,
     /** Version 1.1.0. Its nodes tell no time, and ignore the windows of attempts. */
     WITHOUT_WINDOWS,
+    /** Version 1.2.0, which has level 9. Its nodes rescue no writes. */
+    WITHOUT_RESCUES,
     /** The release before this one. */
     PREVIOUS;
 
@@ -53,17 +55,31 @@ public enum FormerRelease {
         return classPath;
     }
 
+    /** Its tar.gz, with the chart. Skips the calling test if the history lacks the commit. */
+    public synchronized Path archive() throws IOException, InterruptedException {
+        return Path.of(cached(commit() + "-package", this::buildArchive));
+    }
+
     private String built() throws IOException, InterruptedException {
+        return cached(commit(), this::build);
+    }
+
+    private interface Build {
+        /** Returns the files that it has made, as a class path. */
+        String into(Path folder) throws IOException, InterruptedException;
+    }
+
+    private static String cached(String name, Build build) throws IOException, InterruptedException {
         Path folder = REPOSITORY
                 .resolve(System.getProperty("former.cache", "target/former-release"))
-                .resolve(commit());
+                .resolve(name);
         Path built = Files.createDirectories(folder).resolve("built.classpath");
         try (FileChannel lock =
                 FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // Several builds may share the cache. Closing the file releases the lock.
             lock.lock();
             if (!isComplete(built)) {
-                Files.writeString(built, build(folder));
+                Files.writeString(built, build.into(folder));
             }
             return Files.readString(built);
         }
@@ -96,6 +112,25 @@ public enum FormerRelease {
 
     private String build(Path folder) throws IOException, InterruptedException {
         unpack(folder, ".", ":!*/src/test/*", ":!*.md");
+        packageModule(folder, "node/server");
+        Path server = folder.resolve("node/server/target");
+        return server.resolve("classes")
+                + File.pathSeparator
+                + Files.readString(server.resolve("kvnode.classpath")).strip();
+    }
+
+    private String buildArchive(Path folder) throws IOException, InterruptedException {
+        unpack(folder, ".", ":!*/src/test/*");
+        packageModule(folder, "distribution");
+        try (Stream<Path> files = Files.list(folder.resolve("distribution/target"))) {
+            return files.map(Path::toString)
+                    .filter(file -> file.endsWith(".tar.gz"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static void packageModule(Path folder, String module) throws IOException, InterruptedException {
         // That commit passed its checks when it was made.
         Path pom = folder.resolve("pom.xml");
         Files.writeString(pom, STATIC_ANALYSIS.matcher(Files.readString(pom)).replaceAll(""));
@@ -109,13 +144,9 @@ public enum FormerRelease {
                 "-Denforcer.skip",
                 "-Dmaven.source.skip",
                 "-pl",
-                "node/server",
+                module,
                 "-am",
                 "package");
-        Path server = folder.resolve("node/server/target");
-        return server.resolve("classes")
-                + File.pathSeparator
-                + Files.readString(server.resolve("kvnode.classpath")).strip();
     }
 
     private static boolean isInHistory(String commit) throws InterruptedException {

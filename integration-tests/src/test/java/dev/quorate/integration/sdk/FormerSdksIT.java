@@ -61,6 +61,11 @@ final class FormerSdksIT {
     }
 
     @TestFactory
+    Stream<DynamicTest> theSdksOfTheReleaseWithoutRescuesWorkWithTheseNodes() throws Exception {
+        return quickSituationsOf(FormerSdks.unpack(FormerRelease.WITHOUT_RESCUES, folder.resolve("without-rescues")));
+    }
+
+    @TestFactory
     Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
         return quickSituationsOf(FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous")));
     }

@@ -180,6 +180,11 @@ final class RollingUpgradeIT {
     }
 
     @Test
+    void aClusterOfTheReleaseWithoutRescuesGoesForwardAndBack() throws Exception {
+        goForwardAndBackWithAGateway("upgrade from the release without rescues", FormerRelease.WITHOUT_RESCUES);
+    }
+
+    @Test
     void aClusterOfThePreviousReleaseGoesForwardAndBack() throws Exception {
         goForwardAndBackWithAGateway("upgrade from the previous release", FormerRelease.PREVIOUS);
     }
@@ -207,7 +212,10 @@ final class RollingUpgradeIT {
             ClusterNode back = cluster.node(3);
             goBack(trial, back, previous);
             untouched.putAll(writeOnce(client, "with both releases"));
-            assertRefusesTheUpgrade(cluster, back);
+            // The previous release has the latest level too.
+            if (release != FormerRelease.PREVIOUS) {
+                assertRefusesTheUpgrade(cluster, back);
+            }
             replace(trial, back, Programs.THIS_RELEASE);
 
             trial.phase("the level is raised");

@@ -1,0 +1,231 @@
+"""What providers, tools and bad luck do to the chart. Each function raises Wrong, or returns a remark."""
+
+import contextlib
+import json
+import os
+import signal
+import threading
+import time
+from collections.abc import Callable, Iterator
+
+from installation import WAIT, Chart
+from machines import HOST, OWN, ZONE
+from pod import Pod
+from waiting import Json, background, expect, sh, within
+
+# The shortest time after which a provider gives a drain up, or uses force.
+DRAIN_LIMIT_SECONDS = 15 * 60
+
+
+def serve_from_local_disks(site: Chart) -> None:
+    """The controller gets a machine without a node, so that it outlasts theirs."""
+    site.machines.volumes_stay_in = HOST
+    site.serve()
+    taken = [pod.machine for pod in site.nodes()]
+    controller = site.controller()
+    if controller.machine in taken:
+        site.space.shell(f"kubectl cordon {' '.join(taken)}; kubectl delete pod {controller.name}")
+        site.space.until("the next controller is ready", lambda: site.controller().ready)
+        site.space.shell(f"kubectl uncordon {' '.join(taken)}")
+
+
+def remove_machines(site: Chart, pods: list[Pod]) -> None:
+    for pod in pods:
+        site.machines.power_off(pod.machine)
+    site.space.shell("kubectl delete node " + " ".join(pod.machine for pod in pods))
+
+
+def switched_off(site: Chart) -> str:
+    """All machines and their Nodes are away for longer than replaceAfter. The zone that took the last writes returns late, and keeps its claims."""
+    site.values |= {"nodes.min": 4, "nodes.replaceAfter": "40s"}
+    serve_from_local_disks(site)
+    claims, pods = site.claims(), site.nodes()
+    late, early = pods[:2], pods[2:]
+    remove_machines(site, early)
+    written = len(site.application.written())
+    site.space.until("one zone has taken 50 writes", lambda: len(site.application.written()) >= written + 50)
+    remove_machines(site, late)
+    site.await_log(f"{late[0].name} has no machine")
+    expect(not within(45, lambda: site.claims() != claims), "a claim is deleted while no node runs")
+    for pod in early:
+        site.machines.add(pod.machine, site.machines.labels[pod.machine][ZONE])
+    site.await_successors(early)
+    expect(not within(50, lambda: site.claims() != claims), "a claim is deleted while two disks are missing")
+    site.await_log(f"data-{late[0].name} stays.*down too.*kubectl delete pvc")
+    site.machines.reset()
+    site.await_members(4)
+    site.await_all_keys()
+    return f"{len(site.application.written())} keys"
+
+
+def pool_upgrade(site: Chart) -> str:
+    """With local disks and the default replaceAfter, a provider drains and removes one machine after the other, and needs no force."""
+    serve_from_local_disks(site)
+    claims, seconds = site.claims(), []
+    for pod in site.nodes():
+        began = time.monotonic()
+        site.space.drain(pod.machine, DRAIN_LIMIT_SECONDS)
+        seconds.append(round(time.monotonic() - began))
+        remove_machines(site, [pod])
+    site.await_members(3)
+    expect(not set(claims.values()) & set(site.claims().values()), "a pod has kept its claim")
+    site.expect_no_loss()
+    return f"the drains took {seconds} s"
+
+
+def taken_machine(site: Chart) -> str:
+    """An added pod gets the machine with the local volume of a member whose pod has ended. The member gets it back."""
+    serve_from_local_disks(site)
+    member, added = site.nodes()[0], f"{site.name}-a-1"
+    spare = " ".join(sorted(site.machines.alive - {OWN, site.controller().machine, *(pod.machine for pod in site.nodes())}))
+    site.space.shell(f"kubectl cordon {spare} {site.controller().machine}")
+    site.kvctl("autoscale set --max-nodes 4 --min-nodes 4")
+    site.await_log(f"{added} has no machine")
+
+    def is_taken() -> bool:
+        if site.machine_of(member.name):
+            site.space.shell(f"kubectl delete pod {member.name}")
+        return within(10, lambda: site.machine_of(added)) == member.machine
+
+    site.space.until("the added pod has the member's machine", is_taken)
+    site.space.shell(f"kubectl uncordon {spare}")
+    site.space.until("the member has its machine again", lambda: site.machine_of(member.name))
+    site.await_members(4)
+    site.expect_no_loss()
+    return ""
+
+
+@contextlib.contextmanager
+def stalling(pod: Pod) -> Iterator[None]:
+    """Suspends the pod's process for half of the time, until the pod ends."""
+    process, over = int(pod.first_process()), threading.Event()
+
+    def stall() -> None:
+        with contextlib.suppress(ProcessLookupError):
+            while not over.wait(0.4) and not pod.must_end():
+                os.kill(process, signal.SIGSTOP)
+                time.sleep(0.4)
+                os.kill(process, signal.SIGCONT)
+
+    background(stall)
+    try:
+        yield
+    finally:
+        over.set()
+
+
+def expect_restarts_for(site: Chart, cure: Json) -> None:
+    began, former = time.time(), site.nodes()
+    site.upgrade(cure, wait="")
+    site.await_log("restarts later|evict ")
+    expect(within(180, lambda: any(pod.must_end() for pod in former)), "no pod has restarted within 180 s")
+    site.await_successors(former)
+    site.expect_one_at_a_time(began)
+    site.expect_no_loss()
+
+
+def slow_node(site: Chart) -> str:
+    """A node that stalls gets the larger processor request that would cure it."""
+    site.values |= {"nodes.min": 4}
+    site.serve()
+    with stalling(site.nodes()[-1]):
+        expect_restarts_for(site, {"nodes.resources.requests.cpu": "2"})
+    return ""
+
+
+def full_disk(site: Chart) -> str:
+    """A node refuses its hints for lack of free space. It gets the smaller reserve that cures it."""
+    site.machines.volume_sizes[f"data-{site.name}-c-0"] = "2G"
+    site.serve()
+    sh("mount -o remount,size=1G .", site.nodes()[-1].volumes.folders["data"])
+    site.space.until("the node refuses its hints", lambda: "disk is full" in site.kvctl("hints ls"), 3)
+    expect_restarts_for(site, {"nodes.config.storage.reserve": "64MiB"})
+    return ""
+
+
+def forced_upgrade(site: Chart) -> str:
+    """A tenant without cluster-wide rights replaces all objects. The CA and the tokens stay, and the cluster serves again."""
+    site.values |= {"zones": [], "clusterWide.admissionPolicy": False, "clusterWide.readNodes": False}
+    site.space.shell(f"kubectl create rolebinding team --clusterrole admin --user team; {site.helm('install --kube-as-user team')} {WAIT}")
+    site.serve()
+    secrets = site.secrets()
+    site.space.shell(f"{site.helm('upgrade --kube-as-user team')} --force-replace --server-side=false")
+    expect(site.secrets() == secrets, "the Secrets have changed")
+    site.space.until("the controller has restored the replicas", lambda: site.replicas() == [3])
+    site.await_members(3)
+    site.application.await_served()
+    site.expect_no_loss()
+    return ""
+
+
+def expect_kept_by_tools(site: Chart) -> None:
+    objects = site.space.objects("persistentvolumeclaims") | site.space.objects("secrets")
+    exposed = [
+        name
+        for name in [*site.claims(), *site.secrets()]
+        if "Delete=false" not in objects[name]["metadata"].get("annotations", {}).get("argocd.argoproj.io/sync-options", "")
+    ]
+    expect(not exposed, f"Argo CD would delete {exposed}")
+
+
+def argo_deletion(site: Chart) -> str:
+    """All claims and Secrets have the annotation that keeps Argo CD from deleting them with their application. Argo CD is not run."""
+    site.serve()
+    expect_kept_by_tools(site)
+    return ""
+
+
+def stuck_snapshot(site: Chart) -> str:
+    """The machine of a snapshot job dies, and its Node stays. A later job succeeds."""
+    site.add_shared_claim("backups")
+    site.upgrade({"snapshots.claim": "backups", "snapshots.schedule": "0 0 29 2 *"})
+    site.space.shell("kubectl cordon " + " ".join({pod.machine for pod in [*site.nodes(), site.controller()]}))
+    every_minute = json.dumps({"spec": {"schedule": "* * * * *"}})
+    site.space.shell(f"kubectl patch cronjob {site.name}-snapshots -p '{every_minute}'")
+    site.machines.power_off(site.space.pod(f"{site.name}-snapshots-.*").machine)
+    expect(within(240, site.has_stored_snapshot, 3), "no job has succeeded in four minutes")
+    return ""
+
+
+def volume_not_grown(site: Chart) -> str:
+    """While the driver has not enlarged the volumes, the controller names the claims, and is not ready."""
+    site.serve()
+    former = site.controller()
+    site.upgrade({"volumes.enlargeTo": "30Gi"}, wait="")
+    site.space.until("there is a new controller", lambda: site.controller() is not former)
+    site.await_log("waits data-.* has 20.* of 30")
+    expect(not within(10, lambda: site.controller().ready), "the controller is ready")
+    site.machines.enlarges_volumes = True
+    site.space.until("the controller is ready", lambda: site.controller().ready)
+    return ""
+
+
+def former_release(site: Chart) -> str:
+    """Helm upgrades an installation of the release in --former, and goes back. Both keep its Secrets, claims and data."""
+    site.install_former()
+    site.serve()
+    began, before, pods = time.time(), (site.claims(), site.secrets()), site.nodes()
+    site.upgrade({})
+    expect(all(pod.must_end() for pod in pods), "helm has not waited for the restarts")
+    site.expect_one_at_a_time(began)
+    expect((site.claims(), site.secrets()) == before, "the upgrade has changed claims or Secrets")
+    expect_kept_by_tools(site)
+    site.space.shell(f"helm rollback {site.release} {WAIT}")
+    expect((site.claims(), site.secrets()) == before, "the rollback has changed claims or Secrets")
+    site.application.await_served()
+    site.expect_no_loss()
+    return f"{len(site.application.written())} keys"
+
+
+ALL: list[Callable[[Chart], str]] = [
+    switched_off,
+    pool_upgrade,
+    taken_machine,
+    slow_node,
+    full_disk,
+    forced_upgrade,
+    argo_deletion,
+    stuck_snapshot,
+    volume_not_grown,
+    former_release,
+]
