@@ -137,7 +137,12 @@ def full_disk(site: Chart) -> str:
     """A node refuses its hints for lack of free space. It gets the smaller reserve that cures it."""
     site.machines.volume_sizes[f"data-{site.name}-c-0"] = "2G"
     site.serve()
-    sh("mount -o remount,size=1G .", site.nodes()[-1].volumes.folders["data"])
+    full = site.nodes()[-1]
+    sh("mount -o remount,size=1G .", full.volumes.folders["data"])
+    # A write that a node refuses leaves no hint, but one that it misses does.
+    os.kill(int(full.first_process()), signal.SIGSTOP)
+    site.space.until("there are hints", lambda: "KEPT BY" in site.nodes()[0].execute("kvctl", "hints", "ls").stdout, 3)
+    os.kill(int(full.first_process()), signal.SIGCONT)
     site.space.until("the node refuses its hints", lambda: "disk is full" in site.kvctl("hints ls"), 3)
     expect_restarts_for(site, {"nodes.config.storage.reserve": "64MiB"})
     return ""
