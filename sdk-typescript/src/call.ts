@@ -5,6 +5,7 @@ import { interrupted, QuorateError } from './errors.js';
 import {
   isCompareAndSet,
   isMutation,
+  isUnary,
   isWrite,
   numbered,
   payloadBytes,
@@ -19,7 +20,7 @@ import {
   isUnreachable,
   isLocalRefusal,
   mayHaveApplied,
-  PATIENCE_MILLIS,
+  pauseMillis,
   remedy,
   type Repetition,
   stopsOrStarts,
@@ -27,9 +28,9 @@ import {
 import type { Ring } from './ring.js';
 import { Route } from './route.js';
 import type { Scope } from './scope.js';
-import type { Attempt } from './transport/attempt.js';
+import type { Attempt, Trouble } from './transport/attempt.js';
 import type { Node } from './transport/node.js';
-import { Windows } from './windows.js';
+import { BYTES_PER_MILLI, Windows } from './windows.js';
 
 /** An oversized message would end the stream, and with it all other calls to that node. */
 const MAX_REQUEST_BYTES = 2 << 20;
@@ -45,6 +46,8 @@ export interface CallHost {
   readonly closed: boolean;
   readonly budget: RetryBudget;
   readonly counters: Counters;
+  /** Each call adds the size of its request here until it ends, unless that is small. */
+  requestBytes: number;
   /** Each call that waits for its next attempt has a function here, which the client calls when it closes. */
   readonly pausedCalls: Set<() => void>;
   /** Waits for a topology that is fetched from now on, or is being fetched. */
@@ -73,6 +76,8 @@ export class Call<R extends Request> {
   attempts = 0;
   answeredBy: Node | undefined;
   private readonly route: Route;
+  private readonly began = performance.now();
+  private readonly bytes: number;
   /** The attempts whose results the call has not handled yet, oldest first. */
   private readonly open: NodeAttempt[] = [];
   private failures = 0;
@@ -104,6 +109,7 @@ export class Call<R extends Request> {
     private readonly rules: RetryRules = {},
   ) {
     this.route = new Route(scope);
+    this.bytes = payloadBytes(request);
   }
 
   /** Whether no attempt has left the client so far. */
@@ -127,10 +133,13 @@ export class Call<R extends Request> {
     const abort = () => this.stop(() => interrupted(signal));
     const timer = setTimeout(() => this.stop(unanswered), Math.max(1, Math.ceil(scope.deadline - performance.now())));
     signal?.addEventListener('abort', abort);
+    const countedBytes = this.bytes < BYTES_PER_MILLI ? 0 : this.bytes;
+    host.requestBytes += countedBytes;
     const response = await new Promise<Response | undefined>((resolve) => {
       this.settle = resolve;
       this.proceed(first ?? this.route.choose(host.ring));
     });
+    host.requestBytes -= countedBytes;
     clearTimeout(timer);
     signal?.removeEventListener('abort', abort);
 
@@ -147,9 +156,10 @@ export class Call<R extends Request> {
   }
 
   private checkSize(): void {
-    const size = payloadBytes(this.request);
-    if (size > MAX_REQUEST_BYTES) {
-      this.fail(new QuorateError('VALUE_TOO_LARGE', `key and value have ${size} bytes; nodes take at most 1 MiB`));
+    if (this.bytes > MAX_REQUEST_BYTES) {
+      this.fail(
+        new QuorateError('VALUE_TOO_LARGE', `key and value have ${this.bytes} bytes; nodes take at most 1 MiB`),
+      );
     }
   }
 
@@ -223,6 +233,13 @@ export class Call<R extends Request> {
     const attempt: NodeAttempt = {
       node,
       request: numbered(this.request, this.uncertainAttempts + this.open.length + 1),
+      bytes: this.bytes,
+      bypassesLimit: this.scope.urgent === true || isUnary(this.request),
+      limitNumber: 0,
+      queue: undefined,
+      older: undefined,
+      newer: undefined,
+      began: this.began,
       deadline: this.scope.deadline,
       pinnedBoot: this.pinnedBoot,
       boot: undefined,
@@ -232,6 +249,7 @@ export class Call<R extends Request> {
       windows: this.windows,
       window: undefined,
       extraPatienceMillis: 0,
+      overdueAfterMillis: Infinity,
       ended: false,
       waitingSince: 0,
       nextReviewAt: 0,
@@ -245,7 +263,7 @@ export class Call<R extends Request> {
         if (result instanceof QuorateError) queueMicrotask(() => this.failed(attempt, result));
         else this.succeeded(node, result);
       },
-      review: (waitedMillis) => this.review(attempt, waitedMillis - attempt.extraPatienceMillis),
+      review: (waitedMillis, trouble) => this.review(attempt, waitedMillis - attempt.extraPatienceMillis, trouble),
     };
     this.route.markTried(node);
     this.attempts++;
@@ -280,7 +298,7 @@ export class Call<R extends Request> {
   }
 
   /** Turns to a better node if there is one, and the rules allow it. */
-  private review(attempt: NodeAttempt, waitedMillis: number): void {
+  private review(attempt: NodeAttempt, waitedMillis: number, trouble: Trouble): void {
     const { host, route } = this;
     if (attempt.node.inDoubt) this.checkConnections(attempt.node);
     const silent = attempt.lag?.silent ?? false;
@@ -296,7 +314,7 @@ export class Call<R extends Request> {
     });
     if (action === 'wait') return;
 
-    const better = this.alternativeTo(attempt, waitedMillis);
+    const better = this.alternativeTo(attempt, trouble);
     if (!better || attempt.ended || this.waitsFor(better)) return;
     if (action === 'move') {
       release(attempt);
@@ -345,14 +363,13 @@ export class Call<R extends Request> {
     return !this.movedFree && target !== undefined && target.takesFreeMoves;
   }
 
-  private alternativeTo({ node, stranded }: NodeAttempt, waitedMillis: number): Node | undefined {
+  private alternativeTo({ node, stranded }: NodeAttempt, { mayLeave, overdue }: Trouble): Node | undefined {
     const { ring } = this.host;
     // The same address has a new connection, which a load balancer may have led to a healthy node.
-    if (stranded && !node.ailing) return node;
-    const isQuickRead = this.request.kind === 'get' || this.request.kind === 'query';
-    // A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
-    if (!this.hedged && waitedMillis > PATIENCE_MILLIS && isQuickRead) return this.route.choose(ring);
-    return this.route.betterThan(node, ring);
+    if (mayLeave && stranded && !node.ailing) return node;
+    const better = mayLeave ? this.route.betterThan(node, ring) : undefined;
+    // The event loop of the key may hang, or a replica that another coordinator would not choose.
+    return better ?? (overdue && !this.hedged ? this.route.choose(ring) : undefined);
   }
 
   private repetition(): Repetition {
@@ -427,7 +444,9 @@ export class Call<R extends Request> {
       this.failures++;
       this.countRetry({ free });
     }
-    this.pause(decision.delayMillis, () => {
+    const excessMillis = this.windows && this.newest?.window ? this.windows.excessMillis : 0;
+    const { millisLeft } = situation;
+    this.pause(pauseMillis(decision.delayMillis, { draw: Math.random(), excessMillis, millisLeft }), () => {
       switch (decision.next) {
         case 'any-node':
           return this.proceed(route.choose(host.ring));

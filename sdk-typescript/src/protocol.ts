@@ -48,6 +48,11 @@ export function isWrite(request: Request): request is WriteRequest | MutationReq
   return request.kind === 'put' || request.kind === 'delete' || isMutation(request);
 }
 
+/** Returns whether the request is a call of its own, beside the Pipeline stream. */
+export function isUnary(request: Request): boolean {
+  return request.kind !== 'get' && !isWrite(request);
+}
+
 export function isMutation(request: Request): request is MutationRequest {
   return request.kind === 'increment' || request.kind === 'update_set';
 }

@@ -74,6 +74,19 @@ export function decide(situation: Situation, failure: Failure): Decision {
   return { next, delayMillis, costsBudget: true };
 }
 
+/**
+ * Returns the pause before a retry. The draw, from 0 to 1, makes it up to twice the delay, so that a refused batch does
+ * not return all at once. It also covers the excess of a long window, since an earlier repetition would get a time from
+ * the future. Neither takes more than half of the time that the delay leaves.
+ */
+export function pauseMillis(
+  delayMillis: number,
+  { draw, excessMillis, millisLeft }: { draw: number; excessMillis: number; millisLeft: number },
+): number {
+  const spareMillis = Math.max(0, millisLeft - delayMillis) / 2;
+  return Math.max(delayMillis + draw * Math.min(delayMillis, spareMillis), Math.min(excessMillis, spareMillis));
+}
+
 /** What a second attempt at another node does while the first may still be applied. */
 export type Repetition =
   /** Nothing bad. This holds for a read, and for a linearizable write that names a version, which never returns. */
@@ -85,7 +98,7 @@ export type Repetition =
   /** The other node can only confirm the first attempt. This holds for all other linearizable writes. */
   | 'only-confirms';
 
-/** The state of a call whose attempt is overdue, or waits for a node that is late or limps. */
+/** The state of a call whose attempt is overdue, or waits for a node that is late, has stalled or limps. */
 export interface Wait {
   readonly sent: boolean;
   readonly waitedMillis: number;

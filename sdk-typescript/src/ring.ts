@@ -52,6 +52,10 @@ export class Ring {
     }
   }
 
+  get memberCount(): number {
+    return this.members.size;
+  }
+
   /** Returns whether the node is a member in the client's datacenter. Without that setting, all members are local. */
   isLocal(node: Node): boolean {
     return this.local.has(node);

@@ -10,6 +10,8 @@ export interface Scope {
   /** A time on the clock of `performance.now()`. */
   readonly deadline: number;
   readonly options: Options;
+  /** Whether the requests belong to a lease, and so wait for no backlog of other calls. */
+  readonly urgent?: boolean;
 }
 
 /** Returns a string that identifies the key among those of all buckets. Latin-1 keeps any two byte sequences apart. */

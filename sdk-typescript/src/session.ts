@@ -11,11 +11,12 @@ import { Ring } from './ring.js';
 import type { Scope } from './scope.js';
 import type { Settings } from './settings.js';
 import { Credentials } from './transport/credentials.js';
-import { MAX_QUEUED, Node, type NodeHost } from './transport/node.js';
+import { Node, type NodeHost } from './transport/node.js';
 import { Ticker } from './transport/ticker.js';
 
 const DEFAULT_TIMEOUT_MILLIS = 5000;
 const REFRESH_INTERVAL_MILLIS = 250;
+const MAX_SEARCHING = 4096;
 
 /** Holds the state that all calls of one client share, and keeps its ring current. */
 export class Session implements CallHost, NodeHost {
@@ -38,6 +39,7 @@ export class Session implements CallHost, NodeHost {
   readonly writer: string;
   ring: Ring;
   closed = false;
+  requestBytes = 0;
   private readonly searches = new Lanes();
   /** The calls that wait for a separator, in all buckets. */
   private searching = 0;
@@ -96,9 +98,9 @@ export class Session implements CallHost, NodeHost {
     const isMissing = !this.ring.hasSeparator(scope.bucket);
     const lane = { ...scope, keyBytes: EMPTY };
     if (!isMissing && !this.searches.isBusy(lane)) return;
-    if (this.searching === MAX_QUEUED) {
+    if (this.searching === MAX_SEARCHING) {
       this.counters.queueFull++;
-      const message = `${MAX_QUEUED} calls of this client wait for the list of buckets; make fewer at once`;
+      const message = `${MAX_SEARCHING} calls of this client wait for the list of buckets; make fewer at once`;
       throw new QuorateError('OVERLOADED', message, scope.key);
     }
     this.searching++;

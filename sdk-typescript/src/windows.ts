@@ -2,6 +2,7 @@ import { QuorateError } from './errors.js';
 import type { AttemptWindow } from './generated/quorate/kv/v1/kv_service.js';
 import type { Response } from './protocol.js';
 import { NOTHING_WRITTEN } from './reasons.js';
+import { LEAST_BYTES } from './transport/limit.js';
 
 const FIRST_LENGTH_MILLIS = 500;
 const LONGEST_MILLIS = 8000;
@@ -9,6 +10,17 @@ const LONGEST_MILLIS = 8000;
 const LONGEST_WAIT_MILLIS = 1000;
 /** So many attempts that have missed their windows are repeated at once and for free. */
 const FREE_MISSES = 6;
+export const BYTES_PER_MILLI = 1000;
+const LONGEST_TRANSFER_MILLIS = 4000;
+
+/**
+ * Returns how long a message may take on a line of 8 Mbit/s. A large one shares the line with the messages for the
+ * other nodes, until all requests of the client are sent.
+ */
+export function transferMillis(messageBytes: number, clientBytes: number, nodes: number): number {
+  const sharedBytes = messageBytes > LEAST_BYTES ? Math.min(clientBytes, messageBytes * nodes) : 0;
+  return Math.min(Math.floor(Math.max(messageBytes, sharedBytes) / BYTES_PER_MILLI), LONGEST_TRANSFER_MILLIS);
+}
 
 /**
  * Gives each attempt to write a latest value or a set a later window of time than all attempts that may still be
@@ -21,20 +33,29 @@ export class Windows {
   private needed = 0;
   private misses = 0;
   private length = FIRST_LENGTH_MILLIS;
+  /** When the last window was taken, on the clock of `performance.now()` and in the cluster's time. */
   private openedAt = 0;
+  private openedAtNodeMillis = 0;
 
-  /** Returns the next window, for a node that would give a write this time. */
-  open(nodeMillis: number): AttemptWindow {
+  /** Returns the next window. The node would give a write this time, and may begin the attempt only after the delay. */
+  open(nodeMillis: number, delayMillis: number): AttemptWindow {
     this.after = this.until;
     this.openedAt = performance.now();
-    this.until = Math.max(nodeMillis, this.after, this.needed) + this.length;
+    this.openedAtNodeMillis = nodeMillis;
+    this.until = Math.max(nodeMillis + delayMillis, this.after, this.needed) + this.length;
     return { afterMillis: BigInt(this.after), untilMillis: BigInt(this.until) };
   }
 
-  /** Returns how long the last attempt may wait at its node for its turn or its window, which is no sign of trouble. */
-  extraMillis(nodeMillis: number, backlogMillis: number): number {
-    const untilOpen = Math.min(this.after - nodeMillis, LONGEST_WAIT_MILLIS);
-    return Math.max(backlogMillis, untilOpen) + this.length - FIRST_LENGTH_MILLIS;
+  /** Returns how long the last attempt may be on its way, or wait at its node for its window, without being in trouble. */
+  extraMillis(delayMillis: number): number {
+    const untilOpen = Math.min(this.after - this.openedAtNodeMillis, LONGEST_WAIT_MILLIS);
+    return Math.max(delayMillis, untilOpen) + this.length - FIRST_LENGTH_MILLIS;
+  }
+
+  /** By how much the next window would begin later than a node waits for it. A wrong clock is not waited out. */
+  get excessMillis(): number {
+    const millis = this.until - this.openedAtNodeMillis - (performance.now() - this.openedAt) - LONGEST_WAIT_MILLIS;
+    return millis > 0 && millis <= LONGEST_TRANSFER_MILLIS + LONGEST_MILLIS ? millis : 0;
   }
 
   /** Returns what the result of the attempt with that window counts as. */

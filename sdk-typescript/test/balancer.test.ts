@@ -67,7 +67,7 @@ void test('a client leaves a frozen node, hedges on the new connection, and hold
   ticks(8);
   await until(() => b.streams === 1);
   const put = bucket('default').put('key', 'value');
-  await until(() => seed['queue'].some(({ request }) => request.kind === 'put'));
+  await until(() => seed['queue'].toArray().some(({ request }) => request.kind === 'put'));
 
   b.thaw();
   await put;

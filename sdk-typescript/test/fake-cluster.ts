@@ -2,8 +2,10 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import type { TestContext } from 'node:test';
 import { Bucket } from '../src/bucket.js';
+import { Call } from '../src/call.js';
 import { type Codec, type Settings, text } from '../src/index.js';
 import { Session } from '../src/session.js';
+import type { Attempt } from '../src/transport/attempt.js';
 import type { Node } from '../src/transport/node.js';
 import { TICK_MILLIS, Ticker } from '../src/transport/ticker.js';
 import { FakeNode, type Operation, refusal } from './fake-node.js';
@@ -118,6 +120,26 @@ export function manualTicks(context: TestContext): { tick: () => void; running: 
   return { tick, running: () => [...intervals.values()].filter(({ millis }) => millis <= 1000).length };
 }
 
+/** Stops `performance.now()`, and returns a function that advances it. */
+export function stoppedClock(context: TestContext): (millis: number) => void {
+  let now = Math.ceil(performance.now());
+  // A mock would record each of the many calls.
+  Object.defineProperty(performance, 'now', { value: () => now, configurable: true, writable: true });
+  context.after(() => Reflect.deleteProperty(performance, 'now'));
+  return (millis) => (now += millis);
+}
+
+/** Ends each pause before a retry at once, and returns a list that collects their lengths. */
+export function skipPauses(context: TestContext): number[] {
+  const pauses: number[] = [];
+  const calls = Call.prototype as unknown as { pause(millis: number, then: () => void): void };
+  context.mock.method(calls, 'pause', (millis: number, then: () => void) => {
+    pauses.push(millis);
+    then();
+  });
+  return pauses;
+}
+
 export function openSession(context: TestContext, seed: string, settings: Settings = {}) {
   const session = new Session([seed], { timeout: HOUR, ...settings });
   context.after(() => session.close());
@@ -130,8 +152,8 @@ export function isSettled(node: Node, owner: Owner): boolean {
   if (!stream) return true;
   if (!stream.greeting) return owner.frozen || owner.ignored !== undefined;
   if (node['successor']) return owner.frozen;
-  if (node['queue'].length > 0) return false;
-  return owner.frozen || (!stream.lag.pinging && (!owner.prompt || node['waiting'].size === 0));
+  if (stream.writing && node['unsentCount'] > 0) return false;
+  return owner.frozen || (!stream.lag.pinging && (!owner.prompt || !node['callsWait']));
 }
 
 /** Starts the cluster, and a client that has a settled stream to the first owner, or to none but the last. */
@@ -173,6 +195,12 @@ export async function cluster(
     /** The number of operations that each owner has received. */
     received: () => owners.map(({ operations }) => operations.length),
   };
+}
+
+/** Returns attempts that can only wait in a queue. So many whole calls would take seconds. */
+export function bareAttempts(count: number, { needsProof }: { needsProof: boolean }): Attempt[] {
+  const end = () => {};
+  return Array.from({ length: count }, () => ({ needsProof, end }) as Partial<Attempt> as Attempt);
 }
 
 /** Returns an object whose `ended` says whether the call has ended. */

@@ -43,6 +43,7 @@ interface Write {
 export interface Operation {
   id: number;
   timeout: Time;
+  get?: { key: Buffer };
   put?: Write;
   delete?: Write;
   increment?: { amount: number };
@@ -78,6 +79,8 @@ export class FakeNode extends EventEmitter {
   /** Whether the greeting offers pings. Earlier releases do not. */
   offersPings = false;
   pings = 0;
+  /** Each pong says this. Nodes up to release 1.3.0 do not tell. */
+  backlog: boolean | undefined = false;
   /** The header "quorate-routing" of the last stream. */
   routing = '';
   /** Each message tells these. Nodes up to release 1.1.0 tell none. */
@@ -146,6 +149,11 @@ export class FakeNode extends EventEmitter {
     for (const stream of this.open) this.send(stream, {});
   }
 
+  /** Sends the empty message of a node that receives a long request, even while all other messages are withheld. */
+  showLife(): void {
+    for (const stream of this.open) stream.write({ ...this.times, share: this.share });
+  }
+
   private send(stream: Stream, message: object): void {
     if (this.withheld) this.withheld.push(() => this.send(stream, message));
     else if (stream.writable) stream.write({ ...message, ...this.times, share: this.share });
@@ -171,7 +179,7 @@ export class FakeNode extends EventEmitter {
       if (!operations) {
         this.pings++;
         this.emit('ping');
-        return this.send(stream, { pong: true });
+        return this.send(stream, { pong: true, backlog: this.backlog });
       }
       const outcomes = operations.map((operation) => this.perform(operation, authorization));
       void this.gate.then(() => this.send(stream, { outcomes }));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { Moment } from '../src/moment.js';
 import { MAX_QUEUED } from '../src/transport/node.js';
-import { cluster, until, watched } from './fake-cluster.js';
+import { bareAttempts, cluster, until, watched } from './fake-cluster.js';
 
 /** The first owner has frozen, and its last answer is too old for a write that cannot be repeated. */
 async function quiet(context: TestContext, settings: Parameters<typeof cluster>[1] = {}) {
@@ -105,9 +105,9 @@ void test('a put that leaves a held group is not sent', async (context) => {
 });
 
 void test('held writes are bounded', async (context) => {
-  const { session, bucket, pass } = await quiet(context);
+  const { session, bucket, pass, first } = await quiet(context);
   const views = bucket('views');
-  for (let call = 0; call < MAX_QUEUED; call++) watched(views.increment('key'));
+  for (const attempt of bareAttempts(MAX_QUEUED, { needsProof: true })) first.send(attempt);
   await pass(0);
   watched(views.increment('key'));
   await pass(0);

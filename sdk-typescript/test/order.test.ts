@@ -1,13 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { keyDraw, order } from '../src/order.js';
-
-function rowsOf(file: string): string[][] {
-  const rows = readFileSync(`../integration-tests/sdk-conformance/${file}`, 'utf8').trim().split('\n').slice(1);
-  assert.ok(rows.length >= 10);
-  return rows.map((row) => row.split(','));
-}
+import { rowsOf } from './vectors.js';
 
 void test('owners are ordered as in the vectors that nodes and all SDKs share', () => {
   for (const row of rowsOf('order-vectors.csv')) {

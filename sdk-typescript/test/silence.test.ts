@@ -8,7 +8,7 @@ import { TICK_MILLIS, Ticker } from '../src/transport/ticker.js';
 import { cluster, manualTicks, openSession, startOwners, topologyOf, until, watched } from './fake-cluster.js';
 import { listen, startGateway } from './gateway.js';
 
-/** These are more keys than two reserves of the budget could move. */
+/** A new stream sends 64 calls at once, and the others wait in the client. */
 const KEYS = Array.from({ length: 256 }, (_, number) => `key${number}`);
 
 function useUpBudget({ budget }: Session): void {
@@ -24,9 +24,9 @@ for (const call of ['getMany', 'deleteMany'] as const) {
     await pass(500);
     assert.equal(session.counters.retries, 0);
     await pass(5);
-    assert.deepEqual([session.counters.freeMoves, session.counters.redials], [256, 0]);
+    assert.deepEqual([session.counters.freeMoves, session.counters.redials], [64, 0]);
     await batch.call;
-    assert.deepEqual(received(), [256, 256, 0]);
+    assert.deepEqual(received(), [64, 256, 0]);
   });
 }
 
@@ -37,8 +37,9 @@ void test('a batch leaves a lost connection without budget', async (context) => 
   const batch = bucket('profiles').getMany(KEYS);
   const [stream] = (await once(a, 'batch')) as [EventEmitter];
   stream.emit('error', new Error('the node has died'));
+  a.thaw();
   await batch;
-  assert.equal(session.counters.freeMoves, 256);
+  assert.equal(session.counters.freeMoves, 64);
 });
 
 void test('a call moves without budget once, and not to an overloaded node', async (context) => {
@@ -61,7 +62,7 @@ void test('a refused hedge without budget goes on once the first node is silent'
   a.freeze();
   b.plan = ['OVERLOADED'];
   const get = bucket('default').get('key');
-  await pass(505);
+  await pass(520);
   await get;
   assert.deepEqual([received(), session.counters.freeMoves], [[1, 1, 1], 1]);
 });

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { type EventEmitter, once } from 'node:events';
 import { test, type TestContext } from 'node:test';
-import { cluster, until, watched } from './fake-cluster.js';
+import { TICK_MILLIS } from '../src/transport/ticker.js';
+import { transferMillis } from '../src/windows.js';
+import { cluster, skipPauses, stoppedClock, until, watched } from './fake-cluster.js';
 
 /** The nodes' timestamps stand here, far ahead of their time, so that the windows do not depend on the moment. */
 const NOW = 10_000_000;
@@ -83,6 +86,66 @@ for (const [write, words] of [
       [0, 2 * NOW + 1000],
       [2 * NOW + 1000, 3 * NOW + 2000],
     ]);
+  });
+}
+
+void test('a window covers the round trip and the transfer of its message', async (context) => {
+  const { a, session, bucket, pass, first } = await cluster(context, { connected: false });
+  a.times = { timeMillis: 1, leadMillis: NOW - 1 };
+  a.once('ping', () => a.freeze());
+  stoppedClock(context);
+  await session.fetchRing(session.deadlineAfter(), undefined, first);
+  await until(() => a.frozen);
+  await pass(600);
+  a.thaw();
+  await pass(0);
+  await Promise.all([...'abc'].map((key) => bucket('profiles').put(key, 'v'.repeat(10_000))));
+  assert.deepEqual(
+    a.writes.map(({ options }) => options.window?.untilMillis),
+    Array(3).fill(NOW + 500 + 600 + 30),
+  );
+});
+
+void test('a large message shares the line with the other requests', async (context) => {
+  const { bucket, windows } = await withTimes(context);
+  const put = (key: string) => bucket('profiles').put(key, 'v'.repeat(100_000));
+  await Promise.all([...'ab'].map(put));
+  await put('c');
+  assert.deepEqual([windows()[0]?.[1], windows()[2]?.[1]], [NOW + 500 + 200, NOW + 500 + 100]);
+});
+
+void test('a transfer counts at most once for each node, and up to four seconds', () => {
+  assert.equal(transferMillis(60_000, 10_000_000, 3), 60);
+  assert.equal(transferMillis(100_000, 10_000_000, 3), 300);
+  assert.equal(transferMillis(1_000_000, 10_000_000, 5), 4000);
+});
+
+void test('after a lost connection a repetition waits until a node would wait for its window', async (context) => {
+  const { a, bucket } = await withTimes(context);
+  const advance = stoppedClock(context);
+  const pauses = skipPauses(context);
+  a.hold();
+  const put = bucket('profiles').put('key', 'v'.repeat(1_000_000));
+  const [stream] = (await once(a, 'batch')) as [EventEmitter];
+  advance(100);
+  stream.emit('error', new Error('broken'));
+  await put;
+  assert.deepEqual(pauses, [400]);
+});
+
+for (const state of ['prompt', 'frozen']) {
+  void test(`a large write at a ${state} node gets one more attempt when its window is over`, async (context) => {
+    const { a, b, c, session, bucket, pass } = await withTimes(context);
+    for (const owner of [a, b, c]) owner.hold();
+    watched(bucket('profiles').put('key', 'v'.repeat(200_000)));
+    await until(() => a.writes.length === 1);
+    if (state === 'frozen') a.freeze();
+    await pass(700);
+    assert.equal(session.counters.retries, 0);
+    await pass(state === 'frozen' ? TICK_MILLIS : 3 * TICK_MILLIS);
+    assert.equal(session.counters.retries, 1);
+    await pass(2000);
+    assert.equal(session.counters.retries, 1);
   });
 }
 

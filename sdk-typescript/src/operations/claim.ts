@@ -200,6 +200,11 @@ export class Claim {
 
   /** Each request has a full timeout. */
   private scope(options: Options): Scope {
-    return { ...this.origin, options, deadline: this.store.session.deadlineAfter(this.origin.options.timeout) };
+    return {
+      ...this.origin,
+      options,
+      urgent: true,
+      deadline: this.store.session.deadlineAfter(this.origin.options.timeout),
+    };
   }
 }

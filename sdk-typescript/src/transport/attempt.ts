@@ -3,11 +3,27 @@ import type { AttemptWindow } from '../generated/quorate/kv/v1/kv_service.js';
 import type { Request, Response } from '../protocol.js';
 import type { Windows } from '../windows.js';
 import type { Lag } from './lag.js';
+import type { Queued } from './queue.js';
+
+/** Why a call should look for another node. */
+export interface Trouble {
+  /** The attempt is unsent at an ailing node, or was sent on a stream that has stalled or has the share 0. */
+  readonly mayLeave: boolean;
+  /** The attempt has taken too long, although its node answers pings at once and has no backlog. */
+  readonly overdue: boolean;
+}
 
 /** One request on its way to one node. */
-export interface Attempt {
+export interface Attempt extends Queued<Attempt> {
   readonly request: Request;
-  /** A time on the clock of `performance.now()`. */
+  /** The payload of the request. */
+  readonly bytes: number;
+  /** Unary calls and the calls of a lease neither count towards the limit of a stream nor wait for it. */
+  readonly bypassesLimit: boolean;
+  /** Its number in the limit of its stream, or 0 if it does not count. */
+  limitNumber: number;
+  /** When its call began. This and the deadline are times on the clock of `performance.now()`. */
+  readonly began: number;
   readonly deadline: number;
   /** If this is set, the request is not sent to a node that has restarted since that boot. */
   readonly pinnedBoot: bigint | undefined;
@@ -24,6 +40,8 @@ export interface Attempt {
   window: AttemptWindow | undefined;
   /** A repetition could not be applied before the end of a longer window, so it waits this much longer too. */
   extraPatienceMillis: number;
+  /** This is finite once a get, a query or a write with a window is sent. */
+  overdueAfterMillis: number;
   /** An attempt that ends while it waits in the queue is never sent. */
   ended: boolean;
   /** When the attempt was queued or, later, sent. This and the next time are counted in its node's ticks. */
@@ -33,6 +51,6 @@ export interface Attempt {
   stranded: boolean;
   /** Delivers the result. Only the first one counts. */
   end(result: Response | QuorateError): void;
-  /** Is called now and then while the attempt is overdue or its node ails, so that its call can try another. */
-  review(waitedMillis: number): void;
+  /** Is called now and then while the attempt is in trouble, so that its call can try another node. */
+  review(waitedMillis: number, trouble: Trouble): void;
 }

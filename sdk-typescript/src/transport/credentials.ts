@@ -4,6 +4,7 @@ import * as tls from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
 import type { Settings } from '../settings.js';
 import { warnOnce } from '../warnings.js';
+import { Channel } from './channel.js';
 
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   'grpc.keepalive_time_ms': 20_000,
@@ -55,9 +56,9 @@ export class Credentials {
     return metadata;
   }
 
-  openChannel(address: string): grpc.Client {
+  openChannel(address: string): Channel {
     const target = `dns:${address}`;
-    if (!this.authority) return new grpc.Client(target, grpc.credentials.createInsecure(), CHANNEL_OPTIONS);
+    if (!this.authority) return new Channel(target, grpc.credentials.createInsecure(), CHANNEL_OPTIONS);
 
     // Node.js sends no IP address as the server's name, but the certificate must still name the real host.
     const host = hostOf(address);
@@ -68,7 +69,7 @@ export class Credentials {
     const credentials = grpc.credentials.createFromSecureContext(context, {
       checkServerIdentity: (_, certificate) => tls.checkServerIdentity(host, certificate),
     });
-    return new grpc.Client(target, credentials, { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': serverName });
+    return new Channel(target, credentials, { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': serverName });
   }
 
   private requireProtection(address: string): void {

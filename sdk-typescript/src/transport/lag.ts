@@ -1,4 +1,4 @@
-import { TOLERATED_LAG_MILLIS } from '../order.js';
+import { FULL_SHARE, TOLERATED_LAG_MILLIS } from '../order.js';
 import { TICK_MILLIS } from './ticker.js';
 
 /** A call that has waited for longer than this makes the client look at its node. */
@@ -9,6 +9,8 @@ export const SILENCE_MILLIS = 500;
 export const DOUBT_MILLIS = 200;
 /** An idle client stops timing an unanswered ping at this age, so that it has no running timer. */
 const MAX_IDLE_TIMING_MILLIS = 1000;
+/** A greeting that has taken longer tells of a pause of the node rather than of its distance. */
+const LONGEST_GREETING_MILLIS = 1000;
 
 /**
  * Measures how late the node of one stream answers, and decides when to ping it. All times are counted in ticks. The
@@ -19,21 +21,29 @@ export class Lag {
   answersPings = false;
   /** Whether a ping has had no pong yet. */
   pinging = false;
-  /** The time for which calls or a ping have waited since the node's last message. */
+  /** The percentage of its keys that the node asks for. */
+  share = FULL_SHARE;
+  /** The time of the quickest ping. */
+  roundTripMillis = 0;
+  /** The last pong has said this. Nodes up to release 1.3.0 do not tell. */
+  private backlog: boolean | undefined;
+  /** The time for which calls or a ping have waited since the node's last bytes. */
   private quietMillis = 0;
   private sincePingMillis = Infinity;
+  private sinceAnsweredPingMillis = Infinity;
   private lastPingMillis = 0;
-  private lowestMillis = 0;
   private measured = false;
+  /** Whether an overdue call waits for the next ping. */
+  private pingIsWanted = false;
 
   /** The time of the last or the unanswered ping, whichever is longer, less the lowest time of this stream. */
   get millis(): number {
-    return Math.max(this.lastPingMillis - this.lowestMillis, this.overdueMillis);
+    return Math.max(this.lastPingMillis - this.roundTripMillis, this.overdueMillis);
   }
 
-  /** Whether the client has waited so long without any message that the node is late, whatever the other nodes do. */
+  /** Whether the client has waited so long without any byte that the node is late, whatever the other nodes do. */
   get silent(): boolean {
-    return this.quietMillis > SILENCE_MILLIS;
+    return (this.answersPings ? this.silenceMillis : this.quietMillis) > SILENCE_MILLIS;
   }
 
   /** Whether the stream is silent, or is likely to become so. */
@@ -41,15 +51,21 @@ export class Lag {
     return this.silent || (this.stalled && Math.min(this.sincePingMillis, this.quietMillis) > DOUBT_MILLIS);
   }
 
-  /** Whether the node seems to hang at this moment, rather than to be slow. */
+  /** Whether the node seems to hang at this moment. Lag alone may be the client's own queue on a slow line. */
   get stalled(): boolean {
-    return this.silent || this.overdueMillis > TOLERATED_LAG_MILLIS;
+    return this.silent || this.silenceMillis > TOLERATED_LAG_MILLIS;
   }
 
   /** Whether a call that waits for this node, or might go there, should cause a ping. */
   get pingIsDue(): boolean {
     if (!this.answersPings || this.pinging || this.sincePingMillis <= PING_INTERVAL_MILLIS) return false;
-    return this.quietMillis > USUAL_WAIT_MILLIS || this.millis > TOLERATED_LAG_MILLIS;
+    return this.pingIsWanted || this.quietMillis > USUAL_WAIT_MILLIS || this.millis > TOLERATED_LAG_MILLIS;
+  }
+
+  /** Whether a stream at its limit should ping. While pongs make room, each is followed by the next ping at once. */
+  get pingIsDueIfFull(): boolean {
+    if (!this.answersPings || this.pinging) return false;
+    return this.backlog === false || this.sincePingMillis > PING_INTERVAL_MILLIS;
   }
 
   /** Whether ticks are needed even if no call waits. */
@@ -58,34 +74,55 @@ export class Lag {
   }
 
   private get overdueMillis(): number {
-    return this.pinging ? Math.max(0, this.sincePingMillis - this.lowestMillis) : 0;
+    return this.pinging ? Math.max(0, this.sincePingMillis - this.roundTripMillis) : 0;
+  }
+
+  /** For so long beyond the round trip, no byte has come although a ping is open. */
+  private get silenceMillis(): number {
+    return Math.min(this.overdueMillis, this.quietMillis - this.roundTripMillis);
+  }
+
+  /**
+   * Returns whether a recent pong shows that neither the line nor a queue holds up a call that has been overdue for this
+   * time. Otherwise a ping becomes due.
+   */
+  checkPrompt(overdueForMillis: number): boolean {
+    if (!this.answersPings) return !this.silent;
+    const recent = this.sinceAnsweredPingMillis - overdueForMillis <= PING_INTERVAL_MILLIS;
+    const prompt = recent && !this.backlog && this.millis <= TOLERATED_LAG_MILLIS;
+    this.pingIsWanted ||= !prompt && !this.pinging;
+    return prompt;
   }
 
   tick(callsWait: boolean): void {
     this.sincePingMillis += TICK_MILLIS;
+    this.sinceAnsweredPingMillis += TICK_MILLIS;
     if (callsWait || this.pinging) this.quietMillis += TICK_MILLIS;
   }
 
-  /** Until the first pong, the wait for the greeting stands in for the lowest time. So a distant node is not late. */
+  /** Until the first pong, the wait for the greeting stands in for the round trip. So a distant node is not late. */
   greeted(answersPings: boolean): void {
     this.answersPings = answersPings;
-    this.lowestMillis = Math.min(this.quietMillis, SILENCE_MILLIS);
+    if (answersPings) this.roundTripMillis = Math.min(this.quietMillis, LONGEST_GREETING_MILLIS);
   }
 
+  /** Bytes end a silence but no ping, since they may have left the node long before it. */
   heard(): void {
     this.quietMillis = 0;
   }
 
   pinged(): void {
     this.pinging = true;
+    this.pingIsWanted = false;
     this.sincePingMillis = 0;
   }
 
-  ponged(): void {
+  ponged(backlog?: boolean): void {
     if (!this.pinging) return;
     this.pinging = false;
-    this.lastPingMillis = this.sincePingMillis;
-    this.lowestMillis = this.measured ? Math.min(this.lowestMillis, this.lastPingMillis) : this.lastPingMillis;
+    this.backlog = backlog;
+    this.lastPingMillis = this.sinceAnsweredPingMillis = this.sincePingMillis;
+    this.roundTripMillis = this.measured ? Math.min(this.roundTripMillis, this.lastPingMillis) : this.lastPingMillis;
     this.measured = true;
   }
 }

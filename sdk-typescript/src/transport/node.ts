@@ -3,18 +3,22 @@ import { QuorateError } from '../errors.js';
 import type { PipelineResponse_Greeting } from '../generated/quorate/kv/v1/kv_service.js';
 import type { Moment } from '../moment.js';
 import { FULL_SHARE, TOLERATED_LAG_MILLIS } from '../order.js';
-import { payloadBytes } from '../protocol.js';
 import { PATIENCE_MILLIS } from '../retry.js';
 import { warnOnce } from '../warnings.js';
-import type { Attempt } from './attempt.js';
+import { transferMillis } from '../windows.js';
+import type { Attempt, Trouble } from './attempt.js';
 import type { Credentials } from './credentials.js';
 import { DOUBT_MILLIS, SILENCE_MILLIS, USUAL_WAIT_MILLIS } from './lag.js';
 import { Pipeline, type PipelineOwner } from './pipeline.js';
+import { Queue } from './queue.js';
 import { Redials } from './redials.js';
 import { grpcError } from './status.js';
 import { TICK_MILLIS, type Ticker, type Ticking } from './ticker.js';
 
-export const MAX_QUEUED = 4096;
+export const MAX_QUEUED = 65_536;
+/** The unsent attempts of an ailing node are looked through at about this rate, so that a long queue costs little. */
+const UNSENT_PER_TICK = 4096;
+const UNSENT: Trouble = { mayLeave: true, overdue: false };
 const MAX_BATCH_OPERATIONS = 1024;
 const FULL_BATCH_BYTES = 1 << 20;
 /** A connection that no call has asked for is opened at most once in this time. */
@@ -33,8 +37,15 @@ export const MAX_RETIRED = 32;
 
 /** What a node needs from its client. */
 export interface NodeHost {
-  readonly ring: { readonly clusterId: string; readonly epoch: bigint; isOnlySeed(node: Node): boolean };
+  readonly ring: {
+    readonly clusterId: string;
+    readonly epoch: bigint;
+    readonly memberCount: number;
+    isOnlySeed(node: Node): boolean;
+  };
   readonly closed: boolean;
+  /** The size of the requests of all calls that have not ended, without the small ones. */
+  readonly requestBytes: number;
   readonly credentials: Credentials;
   readonly counters: Counters;
   readonly ticker: Ticker;
@@ -46,20 +57,25 @@ export interface NodeHost {
 
 /**
  * The queue, the connection and the health of one node. Attempts stay in the queue until the node has greeted, so a
- * connection that fails before then has certainly written nothing.
+ * connection that fails before then has certainly written nothing. They also stay there while the stream is at its
+ * limit.
  */
 export class Node implements PipelineOwner, Ticking {
   /** A node is down from the failure of its connection until it greets on another. */
   down = false;
-  private readonly queue: Attempt[] = [];
-  /** Up to MAX_QUEUED writes that wait for a pong, oldest first. */
-  private readonly held = new Set<Attempt>();
-  /** The attempts, sent or not, for which calls still wait. */
+  /** Each of these three queues takes up to MAX_QUEUED unsent attempts. Those in the first wait for the limit. */
+  private readonly queue = new Queue<Attempt>();
+  /** The attempts that bypass the limit. */
+  private readonly express = new Queue<Attempt>();
+  /** The writes that wait for a pong. */
+  private readonly held = new Queue<Attempt>();
+  /** The attempts that were sent and for which calls still wait, oldest first. */
   private readonly waiting = new Set<Attempt>();
   /** Pages that were sent and do not count as waiting yet, each with the timer that ends this. */
   private readonly recentPages = new Map<Attempt, NodeJS.Timeout>();
   /** The sum of this node's ticks. */
   private tickedMillis = 0;
+  private nextUnsentReviewAt = 0;
   private nextReconnectAt = 0;
   private readonly redials = new Redials();
   private overloadedAt: Moment | undefined;
@@ -77,7 +93,7 @@ export class Node implements PipelineOwner, Ticking {
   ) {}
 
   get share(): number {
-    return this.active?.share ?? FULL_SHARE;
+    return this.active?.lag.share ?? FULL_SHARE;
   }
 
   get lagMillis(): number {
@@ -143,13 +159,12 @@ export class Node implements PipelineOwner, Ticking {
 
   /** Queues an attempt, and connects if necessary. */
   send(attempt: Attempt): void {
-    if (this.queue.length >= MAX_QUEUED) return this.refuseSurplus(attempt);
+    if (this.queueFor(attempt).length >= MAX_QUEUED) return this.refuseSurplus(attempt);
     if (this.nextRenewalAt !== undefined && !this.successor && performance.now() >= this.nextRenewalAt) {
       this.successor = this.open(this.active?.channel, RENEWAL_TIMEOUT_SECONDS);
     }
     this.beginWait(attempt);
-    this.waiting.add(attempt);
-    this.queue.push(attempt);
+    this.queueFor(attempt).push(attempt);
     this.host.ticker.add(this);
     if (this.active) this.leaveIfAiling();
     else this.connect();
@@ -158,23 +173,30 @@ export class Node implements PipelineOwner, Ticking {
 
   /** Notes that no call waits for the attempt any more. */
   release(attempt: Attempt): void {
-    if (attempt.boot === undefined) this.held.delete(attempt);
+    if (attempt.queue) return attempt.queue.remove(attempt);
     if (this.waiting.delete(attempt)) return;
     clearTimeout(this.recentPages.get(attempt));
     this.recentPages.delete(attempt);
   }
 
   tick(): boolean {
-    const callsWait = this.waiting.size > 0;
+    const { callsWait } = this;
     this.tickedMillis += TICK_MILLIS;
     if (this.active) this.tickLag(this.active, callsWait);
-    for (const old of this.retired) this.tickLag(old, !old.idle);
+    for (const old of this.retired) {
+      this.tickLag(old, !old.idle);
+      // Only an open ping can show that this stream has stalled.
+      if (callsWait && !old.idle && old.lag.pingIsDue) old.ping();
+    }
     if (callsWait) {
       this.check();
       this.leaveIfAiling();
-      this.reviewWaiting();
+      this.reviewSent();
+      this.reviewUnsent();
+      // A stream at its limit may be due for a ping, or another attempt may have become the next.
+      this.flushSoon();
     }
-    return this.waiting.size > 0 || (this.active?.lag.timing ?? false);
+    return this.callsWait || (this.active?.lag.timing ?? false);
   }
 
   /** Replaces the stream of a connected node, because a stream keeps the token that it was opened with. */
@@ -202,7 +224,7 @@ export class Node implements PipelineOwner, Ticking {
     if (pipeline === this.successor) this.promoteSuccessor();
     if (pipeline === this.active) {
       this.down = false;
-      if (this.held.size > 0 && this.demandProof(PROOF_LIFETIME_MILLIS)) this.queue.push(...this.takeUnsent());
+      if (this.held.length > 0 && this.demandProof(PROOF_LIFETIME_MILLIS)) this.requeue(this.takeUnsent());
       if (pipeline.lag.timing) this.host.ticker.add(this);
     }
     for (const old of this.retired) {
@@ -231,8 +253,8 @@ export class Node implements PipelineOwner, Ticking {
 
   /** A gateway may have reset an idle connection, which says nothing about the node. So unsent attempts get one more. */
   private reconnect(cause: Error): void {
-    const unsent = this.takeUnsent().filter(({ ended }) => !ended);
-    this.queue.push(...unsent.filter(({ outlived }) => outlived));
+    const unsent = this.takeUnsent();
+    this.requeue(unsent.filter(({ outlived }) => outlived));
     this.disconnect(cause);
     for (const attempt of unsent) {
       attempt.outlived = true;
@@ -240,25 +262,50 @@ export class Node implements PipelineOwner, Ticking {
     }
   }
 
-  /** Removes the held and the queued attempts, and returns them oldest first. */
+  private get callsWait(): boolean {
+    return this.waiting.size > 0 || this.unsentCount > 0;
+  }
+
+  private get unsentCount(): number {
+    return this.held.length + this.express.length + this.queue.length;
+  }
+
+  private queueFor({ bypassesLimit }: Attempt): Queue<Attempt> {
+    return bypassesLimit ? this.express : this.queue;
+  }
+
+  /** Returns the held attempts, followed by the queued ones. */
+  private listUnsent(): Attempt[] {
+    return this.held.toArray().concat(this.express.toArray(), this.queue.toArray());
+  }
+
   private takeUnsent(): Attempt[] {
-    const unsent = [...this.held, ...this.queue.splice(0)];
-    this.held.clear();
+    const unsent = this.listUnsent();
+    for (const attempt of unsent) attempt.queue?.remove(attempt);
     return unsent;
   }
 
-  /** Returns whether the node has answered within this time, or offers no pings. Otherwise a ping is open afterwards. */
+  private requeue(attempts: readonly Attempt[]): void {
+    for (const attempt of attempts) this.queueFor(attempt).push(attempt);
+  }
+
+  /** Returns whether the node has answered within this time, or offers no pings. */
+  private hasProof(withinMillis: number): boolean {
+    return !this.active?.lag.answersPings || this.active.proofAgeMillis <= withinMillis;
+  }
+
+  /** Returns what {@link hasProof} does. Without a proof, a ping is open afterwards. */
   private demandProof(withinMillis: number): boolean {
     const { active } = this;
-    if (!active?.lag.answersPings || active.proofAgeMillis <= withinMillis) return true;
-    if (!active.lag.pinging) active.ping(this.waiting);
+    if (!active || this.hasProof(withinMillis)) return true;
+    if (!active.lag.pinging) active.ping([...this.waiting, ...this.listUnsent()]);
     this.host.ticker.add(this);
     return false;
   }
 
   private hold(write: Attempt): void {
-    if (this.held.size === MAX_QUEUED) return this.refuseSurplus(write);
-    this.held.add(write);
+    if (this.held.length === MAX_QUEUED) return this.refuseSurplus(write);
+    this.held.push(write);
     this.host.counters.writesHeld++;
   }
 
@@ -269,10 +316,11 @@ export class Node implements PipelineOwner, Ticking {
   }
 
   /** Calls that had no budget may leave a stream as soon as it is silent. */
-  private tickLag({ lag }: Pipeline, callsWait: boolean): void {
-    const wasSilent = lag.silent;
-    lag.tick(callsWait);
-    if (lag.silent && !wasSilent) for (const attempt of this.waiting) attempt.nextReviewAt = 0;
+  private tickLag(pipeline: Pipeline, callsWait: boolean): void {
+    const wasSilent = pipeline.lag.silent;
+    pipeline.tick(callsWait);
+    if (wasSilent || !pipeline.lag.silent) return;
+    for (const attempt of [...this.waiting, ...this.listUnsent()]) attempt.nextReviewAt = 0;
   }
 
   private beginWait(attempt: Attempt): void {
@@ -289,21 +337,39 @@ export class Node implements PipelineOwner, Ticking {
       this.host.ticker.add(this);
     };
     const millis = Math.min(PATIENCE_MILLIS, Math.max(0, page.deadline - performance.now()) / 2);
-    this.waiting.delete(page);
     this.recentPages.set(page, setTimeout(resume, millis).unref());
   }
 
-  /** The pauses between the reviews of an attempt grow, so that thousands of waiting calls cost little. */
-  private reviewWaiting(): void {
+  /** Lag alone is no reason to repeat an attempt, since the repetition would cross the same slow line. */
+  private reviewSent(): void {
     const { ailing } = this;
     for (const attempt of this.waiting) {
       const waitedMillis = this.tickedMillis - attempt.waitingSince;
       // The oldest attempts come first, so a healthy node costs one look.
       if (!ailing && !attempt.stranded && waitedMillis <= PATIENCE_MILLIS) return;
-      if (this.tickedMillis <= attempt.nextReviewAt) continue;
-      attempt.nextReviewAt = this.tickedMillis + waitedMillis / 4;
-      attempt.review(waitedMillis);
+      const { lag, overdueAfterMillis } = attempt;
+      if (!lag || this.tickedMillis <= attempt.nextReviewAt) continue;
+      const mayLeave = lag.stalled || lag.share === 0;
+      const overdue = waitedMillis > overdueAfterMillis && lag.checkPrompt(waitedMillis - overdueAfterMillis);
+      if (mayLeave || overdue) this.review(attempt, { mayLeave, overdue });
     }
+  }
+
+  private reviewUnsent(): void {
+    if (!this.ailing || this.tickedMillis < this.nextUnsentReviewAt) return;
+    this.nextUnsentReviewAt = this.tickedMillis + (TICK_MILLIS * this.unsentCount) / UNSENT_PER_TICK;
+    for (const attempt of this.listUnsent()) {
+      if (attempt.queue && this.tickedMillis > attempt.nextReviewAt) this.review(attempt, UNSENT);
+    }
+  }
+
+  /** The pauses between the reviews of an attempt grow, so that thousands of waiting calls cost little. None outlasts its patience. */
+  private review(attempt: Attempt, trouble: Trouble): void {
+    const waitedMillis = this.tickedMillis - attempt.waitingSince;
+    const patienceLeftMillis = PATIENCE_MILLIS + attempt.extraPatienceMillis - waitedMillis;
+    const pauseMillis = Math.min(waitedMillis / 4, patienceLeftMillis >= 0 ? patienceLeftMillis : Infinity);
+    attempt.nextReviewAt = this.tickedMillis + pauseMillis;
+    attempt.review(waitedMillis, trouble);
   }
 
   private connect(): void {
@@ -334,7 +400,7 @@ export class Node implements PipelineOwner, Ticking {
 
   private promoteSuccessor(): void {
     if (this.replacingConnection) {
-      for (const attempt of this.waiting) attempt.stranded = attempt.boot !== undefined;
+      for (const attempt of this.waiting) attempt.stranded = true;
       for (const page of this.recentPages.keys()) page.stranded = true;
     }
     if (this.active) this.retired.add(this.active);
@@ -378,41 +444,65 @@ export class Node implements PipelineOwner, Ticking {
   private flushSoon(): void {
     const pipeline = this.writable;
     const greeting = pipeline?.greeting;
-    if (!greeting || pipeline.writing || this.queue.length === 0) return;
+    if (!greeting || pipeline.writing || this.queue.length + this.express.length === 0) return;
     pipeline.writing = true;
     setImmediate(() => {
-      pipeline.send(pipeline === this.writable ? this.takeBatch(greeting) : [], () => {
-        pipeline.writing = false;
-        this.flushSoon();
-      });
+      if (pipeline === this.writable) return this.flush(pipeline, greeting);
+      pipeline.writing = false;
+      this.flushSoon();
     });
   }
 
-  private takeBatch(greeting: PipelineResponse_Greeting): Attempt[] {
+  private flush(pipeline: Pipeline, greeting: PipelineResponse_Greeting): void {
+    const { requestBytes, ring } = this.host;
+    const { batch, bytes, atLimit } = this.takeBatch(pipeline, greeting);
+    pipeline.send(batch, transferMillis(bytes, requestBytes, ring.memberCount), () => {
+      pipeline.writing = false;
+      // After an empty batch, only a message or a tick can change anything.
+      if (batch.length > 0) this.flushSoon();
+    });
+    // Pings follow the batch, because a pong speaks only of the calls that have reached the node before its ping.
+    if (this.held.length > 0) this.demandProof(PROOF_LIFETIME_MILLIS);
+    if (atLimit && pipeline.lag.pingIsDueIfFull) pipeline.ping();
+  }
+
+  private takeBatch(
+    { lag, limit }: Pipeline,
+    greeting: PipelineResponse_Greeting,
+  ): { batch: Attempt[]; bytes: number; atLimit: boolean } {
+    const now = performance.now();
     const batch: Attempt[] = [];
-    let taken = 0;
     let bytes = 0;
     let proven: boolean | undefined;
-    for (const attempt of this.queue) {
-      if (batch.length === MAX_BATCH_OPERATIONS || bytes >= FULL_BATCH_BYTES) break;
-      taken++;
-      if (attempt.ended) continue;
+    limit.advance(now, lag.roundTripMillis);
+    while (batch.length < MAX_BATCH_OPERATIONS && bytes < FULL_BATCH_BYTES) {
+      const attempt = this.express.oldest ?? this.nextQueued(now);
+      if (!attempt) break;
       const refusal = this.refusal(attempt, greeting);
+      if (!refusal && !attempt.bypassesLimit && !limit.fits(attempt.bytes)) return { batch, bytes, atLimit: true };
+      attempt.queue?.remove(attempt);
       if (refusal) {
         attempt.end(refusal);
-      } else if (attempt.needsProof && !(proven ??= this.demandProof(PROOF_LIFETIME_MILLIS))) {
+      } else if (attempt.needsProof && !(proven ??= this.hasProof(PROOF_LIFETIME_MILLIS))) {
         this.hold(attempt);
       } else {
-        attempt.lag = this.active?.lag;
+        attempt.lag = lag;
         attempt.boot = greeting.boot;
+        if (!attempt.bypassesLimit) attempt.limitNumber = limit.sent(attempt.bytes);
         this.beginWait(attempt);
         if (attempt.request.kind === 'scan' || attempt.request.kind === 'changes') this.deferWait(attempt);
-        bytes += payloadBytes(attempt.request);
+        else this.waiting.add(attempt);
+        bytes += attempt.bytes;
         batch.push(attempt);
       }
     }
-    this.queue.splice(0, taken);
-    return batch;
+    return { batch, bytes, atLimit: false };
+  }
+
+  /** Once the oldest has used half of its timeout, the newest goes first. Else each would leave just before its deadline. */
+  private nextQueued(now: number): Attempt | undefined {
+    const { oldest, newest } = this.queue;
+    return oldest && now - oldest.began > oldest.deadline - now ? newest : oldest;
   }
 
   /** Returns an error if the process at this address is not the one that the attempt is meant for. */

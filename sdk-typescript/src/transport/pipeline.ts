@@ -17,8 +17,11 @@ import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv
 import type { Moment } from '../moment.js';
 import { FULL_SHARE } from '../order.js';
 import { type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
+import { PATIENCE_MILLIS } from '../retry.js';
 import type { Attempt } from './attempt.js';
+import type { Channel } from './channel.js';
 import { Lag } from './lag.js';
+import { SendLimit } from './limit.js';
 import { grpcError, statusError, unaryError } from './status.js';
 import type { Ticker } from './ticker.js';
 
@@ -30,8 +33,8 @@ const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
 const MAX_SILENT_SECONDS = 25;
 /** A greeting or pong that has taken longer proves nothing, unless a call has waited all that time. */
 const SLOWEST_PROOF_MILLIS = 3000;
-/** A node may need a millisecond for each unanswered operation of a stream, up to this time. */
-const LONGEST_BACKLOG_MILLIS = 4000;
+/** A load balancer sends small frames of its own, so up to this many bytes between two looks are no sign of life. */
+const PROXY_BYTES = 512;
 
 export interface PipelineOwner {
   readonly address: string;
@@ -50,11 +53,10 @@ export class Pipeline {
   greeting: PipelineResponse_Greeting | undefined;
   /** The owner sets this while it prepares a batch or gRPC writes one. */
   writing = false;
-  /** The percentage of its keys that the node asks for. */
-  share = FULL_SHARE;
   readonly lag = new Lag();
+  readonly limit = new SendLimit();
   private readonly stream: grpc.ClientDuplexStream<PipelineRequest, PipelineResponse>;
-  /** The attempts by their operation ids. The node's flow control bounds their number. */
+  /** The attempts by their operation ids. The limit and the node's flow control bound their number. */
   private readonly inFlight = new Map<number, Attempt>();
   private readonly unaryCalls = new Set<grpc.ClientUnaryCall>();
   /** This timer runs only while the node owes a message. */
@@ -69,12 +71,14 @@ export class Pipeline {
   private askedAt: Moment;
   private pingedFor: readonly Attempt[] = [];
   private provenAt: Moment | undefined;
+  /** What the channel had read at the last look. */
+  private seenBytes = 0;
   private closed = false;
 
   constructor(
     private readonly owner: PipelineOwner,
     private readonly ticker: Ticker,
-    readonly channel: grpc.Client,
+    readonly channel: Channel,
     private readonly metadata: grpc.Metadata,
     private readonly greetingTimeoutSeconds = MAX_SILENT_SECONDS,
   ) {
@@ -110,13 +114,29 @@ export class Pipeline {
     return this.provenAt?.ageMillis ?? Infinity;
   }
 
-  /** Sends the attempts, and calls `written` when gRPC is ready for more. */
-  send(attempts: readonly Attempt[], written: () => void): void {
+  /** While a ping is open, the parts of a long answer show that the node is alive. */
+  tick(callsWait: boolean): void {
+    if (this.lag.pinging) {
+      const { bytesRead } = this.channel;
+      if (bytesRead - this.seenBytes > PROXY_BYTES) this.lag.heard();
+      this.seenBytes = bytesRead;
+    }
+    this.lag.tick(callsWait);
+  }
+
+  /** Sends the attempts in a message that may take this time, and calls `written` when gRPC is ready for more. */
+  send(attempts: readonly Attempt[], transferMillis: number, written: () => void): void {
     const operations: PipelineRequest_Operation[] = [];
     const now = performance.now();
     const nodeMillis = this.timeMillis + Math.max(this.leadMillis, Math.floor(now - this.toldAt));
+    const { roundTripMillis } = this.lag;
+    const delayMillis = roundTripMillis + transferMillis;
     for (const attempt of attempts) {
       const { request } = attempt;
+      // A page of a scan or a watch takes long at a healthy node too.
+      if (request.kind === 'get' || request.kind === 'query') {
+        attempt.overdueAfterMillis = PATIENCE_MILLIS + roundTripMillis;
+      }
       if (request.kind === 'scan') {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
       } else if (request.kind === 'query') {
@@ -126,12 +146,12 @@ export class Pipeline {
       } else if (request.kind === 'topology') {
         this.callUnary(attempt, GET_TOPOLOGY, serialize(GetTopologyRequest, request.message), GetTopologyResponse);
       } else {
-        const backlogMillis = Math.min(this.inFlight.size, LONGEST_BACKLOG_MILLIS);
         this.inFlight.set(++this.lastId, attempt);
         const { windows } = attempt;
         if (windows && this.timeMillis) {
-          attempt.window = windows.open(nodeMillis + backlogMillis);
-          const extraMillis = windows.extraMillis(nodeMillis, backlogMillis);
+          attempt.window = windows.open(nodeMillis, delayMillis);
+          const extraMillis = windows.extraMillis(delayMillis);
+          attempt.overdueAfterMillis = PATIENCE_MILLIS + extraMillis;
           attempt.extraPatienceMillis = Math.min(extraMillis, (attempt.deadline - now) / 3);
         }
         operations.push(operation(this.lastId, within(request, attempt.window), attempt.deadline - now));
@@ -146,7 +166,9 @@ export class Pipeline {
   ping(waiting: Iterable<Attempt> = []): void {
     this.pingedFor = [...waiting];
     this.askedAt = this.ticker.now();
+    this.seenBytes = this.channel.bytesRead;
     this.lag.pinged();
+    this.limit.pinged();
     this.expectMessage();
     this.stream.write({ operations: [] });
   }
@@ -197,12 +219,13 @@ export class Pipeline {
     epoch,
     share = FULL_SHARE,
     pong,
+    backlog,
     timeMillis,
     leadMillis,
   }: PipelineResponse): void {
     if (this.closed) return;
     this.silentSeconds = 0;
-    this.share = share;
+    this.lag.share = share;
     this.timeMillis = Number(timeMillis);
     this.leadMillis = Number(leadMillis);
     this.toldAt = performance.now();
@@ -211,7 +234,9 @@ export class Pipeline {
     const waitedFor = pong && this.pingedFor.some(({ ended }) => !ended);
     if (pong) this.pingedFor = [];
     if (timely || awaited || waitedFor) this.provenAt = this.ticker.now();
-    if (pong) this.lag.ponged();
+    if (pong) this.lag.ponged(backlog);
+    this.limit.advance(this.toldAt, this.lag.roundTripMillis);
+    if (pong && backlog === false) this.limit.release();
     if (greeting && !this.greeting) {
       this.greeting = greeting;
       this.lag.greeted(greeting.pings);
@@ -221,7 +246,12 @@ export class Pipeline {
     this.lag.heard();
     for (const outcome of outcomes) {
       const id = Number(outcome.id);
-      this.inFlight.get(id)?.end(resultOf(outcome, this.owner.address));
+      const attempt = this.inFlight.get(id);
+      if (!attempt) continue;
+      const result = resultOf(outcome, this.owner.address);
+      const succeeded = !(result instanceof QuorateError);
+      if (attempt.limitNumber) this.limit.answered(attempt.limitNumber, attempt.bytes, succeeded);
+      attempt.end(result);
       this.inFlight.delete(id);
     }
     this.owner.onMessage(this, greeting && greeting.epoch > epoch ? greeting.epoch : epoch);

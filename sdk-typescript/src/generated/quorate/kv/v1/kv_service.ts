@@ -199,6 +199,7 @@ export interface PipelineResponse {
   pong: boolean;
   timeMillis: bigint;
   leadMillis: bigint;
+  backlog?: boolean | undefined;
 }
 
 export interface PipelineResponse_Greeting {
@@ -2365,6 +2366,7 @@ function createBasePipelineResponse(): PipelineResponse {
     pong: false,
     timeMillis: 0n,
     leadMillis: 0n,
+    backlog: undefined,
   };
 }
 
@@ -2402,6 +2404,9 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
         throw new globalThis.Error("value provided for field message.leadMillis of type int64 too large");
       }
       writer.uint32(64).int64(message.leadMillis);
+    }
+    if (message.backlog !== undefined) {
+      writer.uint32(72).bool(message.backlog);
     }
     return writer;
   },
@@ -2481,6 +2486,14 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
             }
 
             message.leadMillis = reader.int64() as bigint;
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.backlog = reader.bool();
             continue;
           }
         }
