@@ -24,13 +24,25 @@ type attempt struct {
 	node     *node
 	request  proto.Message
 	deadline time.Time
+	// At halfTime, its call has used half of its timeout.
+	halfTime time.Time
+	// size is that of the request in bytes.
+	size int
+	// bypassesLimit is true if the attempt neither waits for the limit of its stream nor counts towards it.
+	bypassesLimit bool
+	// number is how that limit knows the attempt. It is 0 unless the attempt counts.
+	number uint64
 	// pinnedTo, if set, is the only start of the node that may get the request.
 	pinnedTo *bootID
 	// needsProof is true if the call could not leave a node that hangs. It is held until the node has just answered.
 	needsProof bool
 	// departure is nil unless several writes share the request.
 	departure *departure
-	// outlived is true once the attempt has stayed in the queue beyond a connection. The node's lock guards it.
+	// The node's lock guards the attempt's place in the queue, holdNumber and outlived.
+	list           *attemptList
+	earlier, later *attempt
+	holdNumber     uint64
+	// outlived is true once the attempt has stayed in the queue beyond a connection.
 	outlived bool
 	// windows is nil unless the attempt may write a latest value or a set.
 	windows *attemptWindows
@@ -38,6 +50,9 @@ type attempt struct {
 	until int64
 	// extraMillis has lengthened or delayed its window. A repetition could not be applied any sooner, so it waits as well.
 	extraMillis atomic.Int64
+	// overdueAt is the time of [Client.now] by which a healthy node answers. It is set when a get, a query or a
+	// write with a window is sent, and is 0 otherwise.
+	overdueAt atomic.Int64
 
 	state atomic.Int32
 	// stream is the pulse of the stream that has taken or holds the attempt. It is nil until then.
@@ -93,6 +108,13 @@ func (a *attempt) isStranded(now time.Duration) bool {
 	return stream != nil && stream != a.node.pulse.Load() && stream.ails(now)
 }
 
+// isOverdue reports whether the attempt has taken too long at a node that answers pings at once. The event loop
+// of its key may hang, or a replica, and another coordinator may get around that.
+func (a *attempt) isOverdue(now time.Duration) bool {
+	overdueAt := time.Duration(a.overdueAt.Load())
+	return overdueAt != 0 && now >= overdueAt && a.stream.Load().isPrompt(time.Duration(a.sentAt.Load()), overdueAt, now)
+}
+
 // sentTime is only for an attempt that was sent.
 func (a *attempt) sentTime() time.Time {
 	return a.node.client.created.Add(time.Duration(a.sentAt.Load()))
@@ -127,7 +149,10 @@ func (a *attempt) claim(stream *pulse) bool {
 
 // withdraw keeps the attempt from being sent. It returns false if the sender has claimed it.
 func (a *attempt) withdraw() bool {
-	return a.state.CompareAndSwap(attemptQueued, attemptWithdrawn) || a.isWithdrawn()
+	if a.state.CompareAndSwap(attemptQueued, attemptWithdrawn) {
+		a.node.dequeue(a)
+	}
+	return a.isWithdrawn()
 }
 
 // abandon returns the outcome for a caller that waits no longer. An answer that has just come still counts.

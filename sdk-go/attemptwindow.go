@@ -14,8 +14,9 @@ const (
 	firstWindowMillis   = 500
 	longestWindowMillis = 8000
 
-	// A node may need a millisecond for each unanswered operation of a stream, up to this time.
-	longestBacklogMillis = 4000
+	// A window allows for a line of 8 Mbit/s, up to longestTransferMillis.
+	bytesPerMilli         = 1000
+	longestTransferMillis = 4000
 
 	// A node waits at most this long for a window to begin.
 	longestWaitMillis = 1000
@@ -32,11 +33,23 @@ type attemptWindows struct {
 	// The call shares this with the senders and receivers of its attempts.
 	mu                           sync.Mutex
 	after, until, needed, length int64
-	openedAt                     time.Time
-	misses                       int
-	succeeded                    bool
+	// The last window was opened at openedAt, which was openedMillis at its node.
+	openedAt     time.Time
+	openedMillis int64
+	misses       int
+	succeeded    bool
 	// givenUp is the end of the last window whose attempt the call has left for another one.
 	givenUp int64
+}
+
+// transferMillis returns how long a message may take on the line. A large one shares the line with the messages
+// to the other nodes, until all clientBytes are sent.
+func transferMillis(messageBytes, clientBytes, nodes int64) int64 {
+	var sharedBytes int64
+	if messageBytes > leastBytes {
+		sharedBytes = min(clientBytes, messageBytes*nodes)
+	}
+	return min(max(messageBytes, sharedBytes)/bytesPerMilli, longestTransferMillis)
 }
 
 // newWindows returns nil unless the call may write a latest value or a set. That is so in a bucket that
@@ -52,26 +65,42 @@ func (c *call) newWindows() *attemptWindows {
 }
 
 // open returns a copy of the write with the next window, and the end of that. The node would give a write
-// the time nodeMillis. The copy is nil if an attempt has succeeded, since no other one may be sent then.
-func (w *attemptWindows) open(write proto.Message, nodeMillis int64) (proto.Message, int64) {
+// the time nodeMillis now, and the attempt may take delayMillis until a healthy node begins it. The copy is nil
+// if an attempt has succeeded, since no other one may be sent then.
+func (w *attemptWindows) open(write proto.Message, nodeMillis, delayMillis int64) (proto.Message, int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.succeeded {
 		return nil, 0
 	}
-	w.after, w.openedAt = w.until, time.Now()
-	w.until = max(nodeMillis, w.after, w.needed) + w.length
+	w.after, w.openedAt, w.openedMillis = w.until, time.Now(), nodeMillis
+	w.until = max(nodeMillis+delayMillis, w.after, w.needed) + w.length
 	within := proto.Clone(write).(writeRequest)
 	within.GetOptions().Window = &kvpb.AttemptWindow{AfterMillis: w.after, UntilMillis: w.until}
 	return within, w.until
 }
 
-// extraMillis returns how long the last attempt may wait at its node for its turn or its window, which is
-// no sign of trouble.
-func (w *attemptWindows) extraMillis(nodeMillis, backlogMillis int64) int64 {
+// extraMillis returns how long the last attempt may be on its way, or wait at its node for its window, which
+// is no sign of trouble.
+func (w *attemptWindows) extraMillis(delayMillis int64) int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return max(backlogMillis, min(w.after-nodeMillis, longestWaitMillis)) + w.length - firstWindowMillis
+	return max(delayMillis, min(w.after-w.openedMillis, longestWaitMillis)) + w.length - firstWindowMillis
+}
+
+// excess returns by how much the next window would begin later than a node waits for it. It is 0 for nil, and
+// for a window above a time from a wrong clock, which is not worth the wait.
+func (w *attemptWindows) excess() time.Duration {
+	if !w.inUse() {
+		return 0
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	millis := w.until - w.openedMillis - time.Since(w.openedAt).Milliseconds() - longestWaitMillis
+	if millis < 0 || millis > longestTransferMillis+longestWindowMillis {
+		return 0
+	}
+	return time.Duration(millis) * time.Millisecond
 }
 
 // inUse reports whether an attempt was sent with a window. It is false for nil.
@@ -117,14 +146,13 @@ func (w *attemptWindows) judge(until int64, result outcome) outcome {
 	return result
 }
 
-// nodeMillis returns the time that the node would give a write now, as far as its last message tells, and
-// how long its unanswered operations may take. The time is 0 for nodes up to release 1.1.0.
-func (p *pipeline) nodeMillis() (now, backlog int64) {
+// nodeMillis returns the time that the node would give a write now, as far as its last message tells. It is 0
+// for nodes up to release 1.1.0.
+func (p *pipeline) nodeMillis() int64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.timeMillis == 0 {
-		return 0, 0
+		return 0
 	}
-	now = p.timeMillis + max(p.leadMillis, time.Since(p.toldAt).Milliseconds())
-	return now, min(int64(len(p.unanswered)), longestBacklogMillis)
+	return p.timeMillis + max(p.leadMillis, time.Since(p.toldAt).Milliseconds())
 }

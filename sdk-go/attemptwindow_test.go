@@ -3,6 +3,7 @@ package quorate
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -92,6 +93,62 @@ func TestEachAttemptToChangeASetHasAWindow(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAWindowCoversTheRoundTripAndTheTransferOfItsMessage(t *testing.T) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].set(func(b *behaviour) { b.timeMillis, b.leadMillis, b.distance = 1, 99_999, 600*ms })
+		f.warmUp()
+		f.pass(time.Second)
+		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", strings.Repeat("v", 30_000)))
+		f.expectWindows(fmt.Sprint("0-", 100_500+600+30))
+	})
+}
+
+func TestALargeMessageSharesTheLineWithTheOtherRequests(t *testing.T) {
+	withTimes(t, func(t *testing.T, f *fakeCluster) {
+		bucket, value := f.client.Bucket(typeLatest), strings.Repeat("v", 100_000)
+		f.nodes[0].takes(5 * ms)
+		other := startPut(t.Context(), bucket, value)
+		f.nodes[0].announce(0)
+		noError(t, bucket.Put(t.Context(), "second", value))
+		noError(t, other.wait())
+		noError(t, bucket.Put(t.Context(), "third", value))
+		f.expectWindows("0-100600", "0-100700", "0-100600")
+	})
+}
+
+func TestTheTransferOfAMessage(t *testing.T) {
+	expectEqual(t, transferMillis(60_000, 9_000_000, 3), 60)
+	expectEqual(t, transferMillis(100_000, 9_000_000, 3), 300)
+	expectEqual(t, transferMillis(100_000, 0, 0), 100)
+	expectEqual(t, transferMillis(1_000_000, 9_000_000, 5), longestTransferMillis)
+}
+
+func TestAfterALostConnectionARepetitionWaitsUntilANodeWouldWaitForItsWindow(t *testing.T) {
+	for timeout, want := range map[time.Duration]time.Duration{2 * time.Second: 500 * ms, 415 * ms: 205 * ms} {
+		withTimes(t, func(t *testing.T, f *fakeCluster) {
+			f.client.config.Timeout = timeout
+			f.nodes[0].set(func(b *behaviour) { b.dead, b.work = true, time.Hour })
+			time.AfterFunc(5*ms, f.nodes[0].server.Stop)
+			began := time.Now()
+			noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", strings.Repeat("v", 1_000_000)))
+			expectEqual(t, time.Since(began), want)
+		})
+	}
+}
+
+func TestAWriteWhoseWindowIsOverAtAPromptNodeGetsOneMoreAttempt(t *testing.T) {
+	withTimes(t, func(t *testing.T, f *fakeCluster) {
+		f.client.config.Timeout = time.Minute
+		for _, m := range f.nodes {
+			m.takes(3 * time.Second)
+		}
+		began := time.Now()
+		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
+		expectEqual(t, time.Since(began), patience+3*time.Second)
+		f.expectSeen("0#1", "1#2")
+	})
 }
 
 func TestTheTimeOfASilentNodeIsCarriedForward(t *testing.T) {

@@ -15,12 +15,19 @@ const (
 	maxBatchBytes      = 1 << 20
 )
 
-// batch collects the operations of one message. It reuses their memory for the next one.
+// batch collects the attempts of one message, and then their operations. It reuses their memory for the next one.
 type batch struct {
+	// attempts have left the queue, but are not claimed until the size of the message is known.
+	attempts []*attempt
+	bytes    int
 	// operations begins with the count that are in use.
 	operations []*kvpb.PipelineRequest_Operation
 	count      int
-	bytes      int
+}
+
+func (b *batch) take(a *attempt) {
+	b.attempts = append(b.attempts, a)
+	b.bytes += a.size
 }
 
 // add appends a read or a write.
@@ -44,11 +51,10 @@ func (b *batch) add(id uint64, request proto.Message, timeout time.Duration) {
 		operation.Op = &kvpb.PipelineRequest_Operation_UpdateSet{UpdateSet: request}
 	}
 	b.count++
-	b.bytes += proto.Size(request)
 }
 
 func (b *batch) isFull() bool {
-	return b.count == maxBatchOperations || b.bytes >= maxBatchBytes
+	return len(b.attempts) == maxBatchOperations || b.bytes >= maxBatchBytes
 }
 
 // message is valid until the next reset.
@@ -61,5 +67,6 @@ func (b *batch) reset() {
 	for _, operation := range b.operations[:b.count] {
 		operation.Op = nil
 	}
-	b.count, b.bytes = 0, 0
+	clear(b.attempts)
+	b.attempts, b.count, b.bytes = b.attempts[:0], 0, 0
 }

@@ -17,6 +17,8 @@ type Bucket[T any] struct {
 	name    string
 	codec   Codec[T]
 	options Options
+	// ofLease is true for the handle through which a lease makes its calls.
+	ofLease bool
 }
 
 // NewBucket returns a handle for the bucket "default", or for one made by "kvctl bucket create". It
@@ -76,5 +78,6 @@ func (b Bucket[T]) newCall(key string, request proto.Message, terms retryTerms) 
 		request:   request,
 		terms:     terms,
 		localOnly: b.options.Consistency == LocalQuorum,
+		ofLease:   b.ofLease,
 	}
 }

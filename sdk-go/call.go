@@ -42,6 +42,8 @@ type call struct {
 	terms   retryTerms
 	// localOnly keeps the call in the client's datacenter.
 	localOnly bool
+	// ofLease is true for the calls of a lease, which must not wait behind a backlog.
+	ofLease bool
 	// needsExactExpiry is true for an increment that sets or returns an expiry in a way that older nodes ignore.
 	needsExactExpiry bool
 	// departure is nil unless several writes share the request.
@@ -52,6 +54,9 @@ type call struct {
 
 	// deadline is a plain time, because a context of its own would cost as much as the rest of a get.
 	deadline time.Time
+	halfTime time.Time
+	// size is that of the request in bytes.
+	size     int
 	tried    map[*node]tries
 	attempts int
 	failures int
@@ -88,9 +93,15 @@ func run[R proto.Message](ctx context.Context, c *call) (R, error) {
 }
 
 func (c *call) do(ctx context.Context) (proto.Message, error) {
+	began := time.Now()
 	c.deadline = c.client.deadline(ctx)
+	c.halfTime = began.Add(c.deadline.Sub(began) / 2)
 	if err := c.prepare(ctx); err != nil {
 		return nil, c.finalError(ctx, err)
+	}
+	if c.size >= bytesPerMilli {
+		c.client.requestBytes.Add(int64(c.size))
+		defer c.client.requestBytes.Add(-int64(c.size))
 	}
 	c.client.budget.earn()
 	c.windows = c.newWindows()
@@ -127,8 +138,8 @@ func (c *call) prepare(ctx context.Context) *Error {
 	if !utf8.ValidString(c.bucket) {
 		return newError(ReasonRequestInvalid, "the bucket name %q is not UTF-8; see 'kvctl bucket ls'", c.bucket)
 	}
-	if size := proto.Size(c.request); size > maxRequestBytes {
-		return newError(ReasonValueTooLarge, "the request has %d bytes; nodes take at most 1 MiB", size)
+	if c.size = proto.Size(c.request); c.size > maxRequestBytes {
+		return newError(ReasonValueTooLarge, "the request has %d bytes; nodes take at most 1 MiB", c.size)
 	}
 	needed, feature := levelFor(c.request)
 	if c.needsExactExpiry {
@@ -248,7 +259,10 @@ func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
 		}
 		c.client.Counters.Retries.Add(1)
 	}
-	if decision.delay > 0 && !c.client.sleep(ctx, decision.delay) {
+	if decision.action == giveUp {
+		return nil
+	}
+	if pause := c.pause(decision.delay); pause > 0 && !c.client.sleep(ctx, pause) {
 		return nil
 	}
 	switch decision.action {
@@ -264,6 +278,16 @@ func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
 		}
 	}
 	return nil
+}
+
+// pause returns the time until a retry that must wait for at least the delay. It is drawn at random, so that
+// a refused batch does not return all at once.
+func (c *call) pause(delay time.Duration) time.Duration {
+	spare := max(0, time.Until(c.deadline)-delay) / 2
+	jitter := time.Duration(c.client.random() * float64(min(delay, spare)))
+	// A node waits only a second for the next window. After a longer one, an earlier repetition would get a
+	// time from the future.
+	return max(delay+jitter, min(c.windows.excess(), spare))
 }
 
 // finalError returns the error for the caller. It is a copy, because many calls share the error of

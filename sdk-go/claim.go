@@ -53,7 +53,9 @@ func newClaim(client *Client, bucket, key string, ttl time.Duration, holder stri
 		value += " " + holder
 	}
 	options := Options{TTL: max(ttl, min(ttl+skewMargin, maxTTL))}
-	return &claim{bucket: NewBucket(client, bucket, Bytes()).With(options), key: key, ttl: ttl, value: []byte(value)}
+	handle := NewBucket(client, bucket, Bytes()).With(options)
+	handle.ofLease = true
+	return &claim{bucket: handle, key: key, ttl: ttl, value: []byte(value)}
 }
 
 func holderIn[T any](seen Versioned[T]) string {

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"errors"
+	mathrand "math/rand/v2"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -77,8 +78,10 @@ type Client struct {
 	config         Config
 	streamTimeouts streamTimeouts
 	leaseClock     func() moment
-	dialOptions    []grpc.DialOption
-	created        time.Time
+	// random returns a number from 0 up to 1.
+	random      func() float64
+	dialOptions []grpc.DialOption
+	created     time.Time
 	// lifetime ends when the client is closed.
 	lifetime context.Context
 	cancel   context.CancelFunc
@@ -91,6 +94,8 @@ type Client struct {
 	budget                    retryBudget
 	lanes                     lanes
 	contexts                  contextCache
+	// requestBytes is the size of the requests of all calls that have not ended, without the small ones.
+	requestBytes atomic.Int64
 	// searches has an element for each call that waits for a bucket's separator.
 	searches chan struct{}
 
@@ -104,9 +109,9 @@ func New(config Config) *Client {
 	config.Writer = cmp.Or(config.Writer, rand.Text()[:randomWriterLength])
 	config.Seeds = splitSeeds(config.Seeds)
 
-	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts, searches: make(chan struct{}, maxQueued)}
-	c.leaseClock = c.moment
-	c.created, c.dialOptions = time.Now(), dialOptions(config.TLS)
+	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts, searches: make(chan struct{}, maxSearches)}
+	c.leaseClock, c.random = c.moment, mathrand.Float64
+	c.created, c.dialOptions = time.Now(), dialOptions()
 	c.spareAttempts.New = func() any { return &attempt{done: make(chan struct{}, 1)} }
 	c.lifetime, c.cancel = context.WithCancel(context.Background())
 	c.token.Store(new(trimToken(config.Token)))

@@ -2,9 +2,10 @@ package quorate
 
 import (
 	"context"
-	"crypto/tls"
 	"log/slog"
 	"runtime"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -28,13 +29,16 @@ const tokenRetryInterval = time.Second
 
 // connection moves attempts from a node's queue to its pipeline. It belongs to one goroutine.
 type connection struct {
-	node  *node
-	queue <-chan *attempt
+	node *node
+	// sendDue gets a value when the queue or the room in the stream has changed.
+	sendDue chan struct{}
 	// ctx ends with the connection.
 	ctx    context.Context
 	cancel context.CancelFunc
 	// firstPulse belongs to the first stream, and exists before that has greeted.
 	firstPulse *pulse
+	// pulse belongs to the newest stream. The goroutine that reads the socket uses it too.
+	pulse atomic.Pointer[pulse]
 	// replaced is closed when another connection has taken over the queue.
 	replaced chan struct{}
 	// channel is never reused after a failure, so gRPC's backoff cannot delay the next connection.
@@ -43,17 +47,16 @@ type connection struct {
 	pipeline *pipeline
 	// token holds for all requests of the pipeline.
 	token string
-	// held lists up to maxQueued writes that wait for a pong, oldest first.
-	held []*attempt
-	// pingedFor lists those of them that were held when the last ping left.
-	pingedFor []*attempt
+	// holdsAtPing is the number of the last attempt that was held when the last ping left.
+	holdsAtPing uint64
 
 	refusedToken   string
 	presentAgainAt time.Time
 }
 
-func newConnection(n *node, queue <-chan *attempt) *connection {
-	c := &connection{node: n, queue: queue, firstPulse: newPulse(n.client.now()), replaced: make(chan struct{})}
+func newConnection(n *node) *connection {
+	c := &connection{node: n, sendDue: make(chan struct{}, 1), firstPulse: newPulse(n.client.now()), replaced: make(chan struct{})}
+	c.pulse.Store(c.firstPulse)
 	c.ctx, c.cancel = context.WithCancel(n.client.lifetime)
 	return c
 }
@@ -61,11 +64,20 @@ func newConnection(n *node, queue <-chan *attempt) *connection {
 // open connects, and waits for the greeting. The connection must be closed also after an error.
 func (c *connection) open(timeout time.Duration) (err error) {
 	c.token = c.node.client.currentToken()
-	if c.channel, err = grpc.NewClient("dns:///"+c.node.address, c.node.client.dialOptions...); err != nil {
+	options := append(slices.Clip(c.node.client.dialOptions), grpc.WithTransportCredentials(c.credentials()))
+	if c.channel, err = grpc.NewClient("dns:///"+c.node.address, options...); err != nil {
 		return err
 	}
 	c.pipeline, err = c.openPipeline(c.token, c.firstPulse, timeout)
 	return err
+}
+
+func (c *connection) credentials() credentials.TransportCredentials {
+	client, security := c.node.client, insecure.NewCredentials()
+	if client.config.TLS != nil {
+		security = credentials.NewTLS(client.config.TLS)
+	}
+	return observedCredentials{security, func() { c.pulse.Load().hearBytes(client.now()) }}
 }
 
 func (c *connection) close() {
@@ -78,36 +90,87 @@ func (c *connection) close() {
 
 // serve sends attempts and pings until the stream ends. It returns the cause of that end.
 func (c *connection) serve() error {
+	signal(c.sendDue)
 	for !isClosed(c.replaced) {
 		select {
-		case a := <-c.queue:
-			if c.awaitedSuccessor() != nil || isClosed(c.replaced) {
-				c.node.send(a)
-				c.holdQueue()
-				continue
-			}
-			c.presentNewToken()
-			c.admit(a)
-		case <-c.awaitedPong():
+		case <-c.sendDue:
+			c.sendBatch()
+		case <-c.pipeline.pulse.ponged:
 			c.takePong()
 		case <-c.pipeline.pulse.pingDue:
 			c.ping()
 		case <-c.replaced:
 		case <-c.pipeline.ended:
-			c.requeueHeld()
 			return c.pipeline.err
 		}
-		if len(c.queue) == 0 {
-			// Callers that are ready to run get the chance to add their requests to this batch.
-			runtime.Gosched()
-		}
-		if len(c.queue) == 0 {
-			c.pipeline.flush()
-		}
 	}
-	c.requeueHeld()
 	c.pipeline.drain()
 	return c.pipeline.err
+}
+
+// sendBatch sends at most one message, so that a ping need not wait for the whole queue.
+func (c *connection) sendBatch() {
+	if !c.node.hasQueued() {
+		c.pipeline.full.Store(false)
+		return
+	}
+	if c.awaitedSuccessor() != nil {
+		c.holdQueue()
+		signal(c.sendDue)
+		return
+	}
+	token := c.node.client.token.Load()
+	c.presentNewToken()
+	p := c.pipeline
+	for c.fillBatch(token) {
+		// Callers that are ready to run get the chance to add their requests to this batch.
+		runtime.Gosched()
+	}
+	if p.batch.isFull() {
+		signal(c.sendDue)
+	}
+	p.flush()
+	if p.full.Load() {
+		p.askForRoom()
+	}
+}
+
+// fillBatch takes attempts from the queue as far as the limit of the stream allows. It returns true if it has
+// taken some, and there is room for more. It takes none if the client's token has changed, since they may need
+// the new one.
+func (c *connection) fillBatch(token *string) bool {
+	n, p := c.node, c.pipeline
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.connection != c || token != n.client.token.Load() {
+		signal(c.sendDue)
+		return false
+	}
+	if n.queue.held.length > 0 && c.isProven() {
+		n.queue.releaseHeld()
+	}
+	p.limitMu.Lock()
+	defer p.limitMu.Unlock()
+	now, before := time.Now(), len(p.batch.attempts)
+	p.limit.advance(now.Sub(n.client.created), p.pulse.roundTrip())
+	p.full.Store(false)
+	for !p.batch.isFull() {
+		a := n.queue.next(now)
+		switch {
+		case a == nil:
+			return len(p.batch.attempts) > before
+		case !a.bypassesLimit && !p.limit.fits(a.size):
+			p.full.Store(true)
+			return false
+		case c.holds(a):
+			continue
+		case !a.bypassesLimit:
+			a.number = p.limit.sent(a.size)
+		}
+		a.unlink()
+		p.batch.take(a)
+	}
+	return false
 }
 
 // awaitedSuccessor returns nil unless the stream lags and another connection is being opened. A write that is
@@ -125,7 +188,6 @@ func (c *connection) awaitedSuccessor() <-chan struct{} {
 
 // holdQueue sends only pings for as long as the attempts wait for another connection.
 func (c *connection) holdQueue() {
-	c.pipeline.flush()
 	for sought := c.awaitedSuccessor(); sought != nil; sought = c.awaitedSuccessor() {
 		select {
 		case <-sought:
@@ -155,7 +217,6 @@ func (c *connection) presentNewToken() {
 	if token == c.token || (token == c.refusedToken && time.Now().Before(c.presentAgainAt)) {
 		return
 	}
-	c.pipeline.flush()
 	began := time.Now()
 	next, err := c.openPipeline(token, newPulse(c.node.client.now()), c.node.client.streamTimeouts.successorGreeting)
 	if err != nil {
@@ -170,18 +231,14 @@ func (c *connection) presentNewToken() {
 	}
 	c.pipeline.retire()
 	c.pipeline, c.token = next, token
+	c.pulse.Store(next.pulse)
 	c.node.use(c, next.pulse)
 	// The ring lists only the buckets in which the user has a right. Without them, calls cost a hop more.
 	go c.node.client.fetchRing(c.ctx, nil, c.node)
 }
 
-func dialOptions(config *tls.Config) []grpc.DialOption {
-	security := insecure.NewCredentials()
-	if config != nil {
-		security = credentials.NewTLS(config)
-	}
+func dialOptions() []grpc.DialOption {
 	return []grpc.DialOption{
-		grpc.WithTransportCredentials(security),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}),
 		grpc.WithStaticStreamWindowSize(windowBytes),
 		grpc.WithStaticConnWindowSize(windowBytes),

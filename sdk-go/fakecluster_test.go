@@ -1,6 +1,7 @@
 package quorate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,7 +71,15 @@ type behaviour struct {
 	frozenUntil time.Time
 	// distance delays pongs and answers, and work delays answers further.
 	distance, work time.Duration
-	share          *uint32
+	// workOf replaces work for gets of these keys.
+	workOf map[string]time.Duration
+	share  *uint32
+	// Its pongs report backlog, unless it hides that like a node up to release 1.3.0.
+	backlog, hidesBacklog bool
+	// bytesPerMilli, unless it is 0, is the speed of its later connections in each direction.
+	bytesPerMilli int
+	// Every get finds value, unless that is nil.
+	value []byte
 	// Its messages tell timeMillis and leadMillis.
 	timeMillis, leadMillis int64
 	// refuses gives the reason for which a request fails, or an empty string.
@@ -116,6 +125,7 @@ func (f *fakeCluster) useSeed(seed string) {
 		f.client.Close()
 	}
 	f.client = New(Config{Seeds: []string{seed}, Timeout: 2 * time.Second})
+	f.client.random = func() float64 { return 0 }
 	f.client.dialOptions = append(f.client.dialOptions, grpc.WithContextDialer(f.dial))
 }
 
@@ -197,8 +207,44 @@ func (f *fakeCluster) dial(ctx context.Context, address string) (net.Conn, error
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.links = append(f.links, &link{Conn: conn, distance: ms + time.Duration(number)*12*ms})
+	f.links = append(f.links, &link{Conn: m.throttle(conn), distance: ms + time.Duration(number)*12*ms})
 	return f.links[len(f.links)-1], nil
+}
+
+// slowLine carries bytes in frames at a fixed speed. Its node sends an empty message for each full frame.
+type slowLine struct {
+	net.Conn
+	member  *member
+	perByte time.Duration
+}
+
+const frameBytes = 8 << 10
+
+// throttle needs the cluster's lock.
+func (m *member) throttle(conn net.Conn) net.Conn {
+	if m.bytesPerMilli == 0 {
+		return conn
+	}
+	return slowLine{conn, m, ms / time.Duration(m.bytesPerMilli)}
+}
+
+func (l slowLine) Read(buffer []byte) (int, error) {
+	count, err := l.Conn.Read(buffer[:min(len(buffer), frameBytes)])
+	<-time.After(time.Duration(count) * l.perByte)
+	return count, err
+}
+
+func (l slowLine) Write(data []byte) (int, error) {
+	for frame := range slices.Chunk(data, frameBytes) {
+		<-time.After(time.Duration(len(frame)) * l.perByte)
+		if _, err := l.Conn.Write(frame); err != nil {
+			return 0, err
+		}
+		if len(frame) == frameBytes && time.Now().After(l.member.behaves().frozenUntil) {
+			l.member.notify()
+		}
+	}
+	return len(data), nil
 }
 
 // link is a connection through a gateway that can forget it. Its next bytes then get a reset, or are swallowed.
@@ -290,14 +336,19 @@ func (m *member) refuse(reason string) {
 
 // announce changes the share, and pushes it to all streams.
 func (m *member) announce(share uint32) {
+	m.set(func(b *behaviour) { b.share = &share })
+	m.notify()
+	synctest.Wait()
+}
+
+// notify sends an empty message on all streams.
+func (m *member) notify() {
 	m.cluster.mu.Lock()
-	m.share = &share
 	streams := slices.Clone(m.streams)
 	m.cluster.mu.Unlock()
 	for _, send := range streams {
 		send(&kvpb.PipelineResponse{})
 	}
-	synctest.Wait()
 }
 
 func (m *member) takePings() int {
@@ -333,10 +384,11 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 	if method, _ := grpc.MethodFromServerStream(stream); method == topologyMethod {
 		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: m.cluster.topology()})
 	}
-	var sending sync.Mutex
+	// Virtual time would stand still while a goroutine waits for a mutex.
+	sending := make(chan struct{}, 1)
 	send := func(response *kvpb.PipelineResponse) {
-		sending.Lock()
-		defer sending.Unlock()
+		sending <- struct{}{}
+		defer func() { <-sending }()
 		response.Share = m.behaves().share
 		response.TimeMillis, response.LeadMillis = m.behaves().timeMillis, m.behaves().leadMillis
 		_ = stream.SendMsg(response)
@@ -372,25 +424,35 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 			m.cluster.mu.Lock()
 			m.pings++
 			m.cluster.mu.Unlock()
-			answer(b.distance, &kvpb.PipelineResponse{Pong: true})
+			pong := &kvpb.PipelineResponse{Pong: true, Backlog: &b.backlog}
+			if b.hidesBacklog {
+				pong.Backlog = nil
+			}
+			answer(b.distance, pong)
 		}
 		for _, operation := range request.GetOperations() {
-			answer(b.distance+b.work, &kvpb.PipelineResponse{Outcomes: []*kvpb.PipelineResponse_Outcome{m.perform(b, operation)}})
+			work := cmp.Or(b.workOf[string(operation.GetGet().GetKey())], b.work)
+			answer(b.distance+work, &kvpb.PipelineResponse{Outcomes: []*kvpb.PipelineResponse_Outcome{m.perform(b, operation)}})
 		}
 	}
 }
 
-// perform gives a put its own value as the context, and finds every key absent.
+// perform gives a put its own value as the context, and finds every key absent unless the node has a value.
 func (m *member) perform(b behaviour, operation *kvpb.PipelineRequest_Operation) *kvpb.PipelineResponse_Outcome {
 	answer := &kvpb.PipelineResponse_Outcome{Id: operation.GetId()}
 	var request proto.Message
 	switch op := operation.GetOp().(type) {
 	case *kvpb.PipelineRequest_Operation_Get:
 		request = op.Get
-		answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: &kvpb.GetResponse{Context: []byte("absent")}}
+		response := &kvpb.GetResponse{Context: []byte("absent")}
+		if b.value != nil {
+			response.Siblings = []*kvpb.Sibling{{Value: b.value}}
+		}
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: response}
 	case *kvpb.PipelineRequest_Operation_Put:
 		request = op.Put
-		response := &kvpb.PutResponse{Context: op.Put.GetValue(), Report: &kvpb.Report{Coordinator: fmt.Sprint(m.number), Contested: b.contests}}
+		value := op.Put.GetValue()
+		response := &kvpb.PutResponse{Context: value[:min(len(value), 20_000)], Report: &kvpb.Report{Coordinator: fmt.Sprint(m.number), Contested: b.contests}}
 		if op.Put.GetBucket() == typeLinearizable {
 			response.Version = 1
 		}

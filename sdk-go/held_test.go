@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
 // inQuietCluster is like inWarmCluster, but the last answers are too old for a write that cannot be repeated.
@@ -130,8 +132,18 @@ func TestHeldWritesAreBounded(t *testing.T) {
 				return f.client.Bucket(typeSiblings).PutWithResult(ctx, fmt.Sprint(key), "value")
 			})
 		}
-		for key := range maxQueued + 1 {
-			put(ctx, key)
+		n := f.client.ring.Load().nodes[0]
+		var others []*attempt
+		for range maxQueued - 1 {
+			a := newAttempt(n, &kvpb.PutRequest{}, time.Now().Add(time.Second), nil)
+			a.needsProof = true
+			n.send(a)
+			others = append(others, a)
+		}
+		put(ctx, 0)
+		put(ctx, 1)
+		for _, a := range others {
+			a.withdraw()
 		}
 		cancel()
 		f.pass(ms)

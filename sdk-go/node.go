@@ -9,7 +9,7 @@ import (
 
 const (
 	// maxQueued is the number of attempts that may wait to be sent to one node.
-	maxQueued = 4096
+	maxQueued = 65_536
 
 	// reconnectInterval is the shortest time between two connections that no call waits for.
 	reconnectInterval = time.Second
@@ -42,9 +42,9 @@ type node struct {
 	reconnectAt     atomic.Int64
 	overloadedUntil atomic.Int64
 
-	mu sync.Mutex
-	// queue and connection are nil while the node has no connection.
-	queue      chan *attempt
+	mu    sync.Mutex
+	queue attemptQueue
+	// connection is nil while the node has none.
 	connection *connection
 	// refusal is the error of the last connection that got no greeting. It holds for that token until connectAt.
 	refusal      *Error
@@ -128,16 +128,29 @@ func (n *node) send(a *attempt) {
 		return
 	}
 	n.connect()
-	select {
-	case n.queue <- a:
-	default:
-		n.rejectSurplus(a)
+	if n.queue.length() >= maxQueued && !a.bypassesLimit {
+		n.client.Counters.QueueFull.Add(1)
+		a.reject(newError(ReasonOverloaded, "%d calls of this client wait for %s; make fewer at once", maxQueued, n.address))
+		return
+	}
+	n.queue.push(a)
+	signal(n.connection.sendDue)
+}
+
+// dequeue removes a withdrawn attempt, behind which a smaller one may fit into the stream.
+func (n *node) dequeue(a *attempt) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	a.unlink()
+	if n.connection != nil {
+		signal(n.connection.sendDue)
 	}
 }
 
-func (n *node) rejectSurplus(a *attempt) {
-	n.client.Counters.QueueFull.Add(1)
-	a.reject(newError(ReasonOverloaded, "%d calls of this client wait for %s; make fewer at once", maxQueued, n.address))
+func (n *node) hasQueued() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.queue.length() > 0
 }
 
 // reconnect tries a node that is down, at most once in reconnectInterval. It does not wait.
@@ -159,10 +172,7 @@ func (n *node) connect() {
 	if n.connection != nil {
 		return
 	}
-	if n.queue == nil {
-		n.queue = make(chan *attempt, maxQueued)
-	}
-	conn := newConnection(n, n.queue)
+	conn := newConnection(n)
 	n.connection = conn
 	n.pulse.Store(conn.firstPulse)
 	go func() {
@@ -200,6 +210,7 @@ func (n *node) disconnected(conn *connection, cause error) {
 		n.down.Store(true)
 		n.pulse.Store(nil)
 		n.connection = nil
+		n.queue.releaseHeld()
 		n.client.refreshRing(nil)
 	}
 	if conn.pipeline != nil {
@@ -219,28 +230,14 @@ func (n *node) disconnected(conn *connection, cause error) {
 	}
 	// A gateway may have reset an idle connection, which says nothing about the node.
 	mayBeReset := conn.pipeline != nil && err.hasReason(ReasonConnectFailed) && n.client.lifetime.Err() == nil
-	for _, a := range n.takeQueue() {
+	for _, a := range n.queue.takeAll() {
 		if !mayBeReset || a.outlived || a.isWithdrawn() {
 			a.reject(err)
 			continue
 		}
 		a.outlived = true
 		n.connect()
-		n.queue <- a
+		n.queue.push(a)
 	}
 	n.raiseAlarm()
-}
-
-// takeQueue leaves the node without a queue. The caller holds the lock.
-func (n *node) takeQueue() (attempts []*attempt) {
-	// A replaced connection may still take an attempt, so the length of the queue cannot be relied on.
-	for {
-		select {
-		case a := <-n.queue:
-			attempts = append(attempts, a)
-		default:
-			n.queue = nil
-			return attempts
-		}
-	}
 }

@@ -101,7 +101,7 @@ func TestOnlySoManyCallsWaitForTheSeparator(t *testing.T) {
 		withSeparator(topology)
 	}}.start(t, Config{})
 	outcomes := make(chan error)
-	for range maxQueued + 1 {
+	for range maxSearches + 1 {
 		go func() {
 			_, err := bucket.Partition("a").Key(t.Context(), NumberKey(1))
 			outcomes <- err
@@ -109,7 +109,7 @@ func TestOnlySoManyCallsWaitForTheSeparator(t *testing.T) {
 	}
 	expectRefusal(t, <-outcomes, ReasonOverloaded)
 	close(ringArrives)
-	for range maxQueued {
+	for range maxSearches {
 		noError(t, <-outcomes)
 	}
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -59,8 +60,15 @@ type pipeline struct {
 	batch      batch
 	unaryCalls sync.WaitGroup
 
+	// limitMu guards limit. It may be taken under the lock of the node or of the pipeline.
+	limitMu sync.Mutex
+	limit   sendLimit
+	// full is true while an attempt waits for the limit. Each message then leaves a value in sendDue.
+	full    atomic.Bool
+	sendDue chan<- struct{}
+
 	mu sync.Mutex
-	// unanswered is bounded by the flow control of the stream.
+	// unanswered is bounded by the limit and the flow control of the stream.
 	unanswered map[uint64]*attempt
 	// invoked holds the attempts that have a unary call.
 	invoked     map[uint64]*attempt
@@ -111,6 +119,7 @@ func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Durat
 		ctx:        ctx,
 		cancel:     cancel,
 		pulse:      pulse,
+		sendDue:    c.sendDue,
 		askedAt:    openedAt,
 		boot:       bootID(first.GetGreeting().GetBoot()),
 		clusterID:  first.GetGreeting().GetClusterId(),
@@ -126,56 +135,62 @@ func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Durat
 	return p, nil
 }
 
-// add puts an attempt into the next batch. A request that streams cannot carry gets a unary call.
-func (p *pipeline) add(a *attempt) {
+// add claims an attempt of the batch, and gives it an operation or a unary call. It returns false if the attempt
+// is not sent. The message may take transfer milliseconds on the line.
+func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool {
 	if err := p.checkIdentity(a); err != nil {
 		a.reject(err)
-		return
+		return false
 	}
 	timeout := time.Until(a.deadline)
 	if timeout <= 0 {
 		// A node would work for a caller that has gone, and the outcome of a write would be unknown.
 		a.reject(newError(ReasonDeadline, "the deadline passed before the call could be sent to %s", p.node.address))
-		return
+		return false
 	}
 	if !a.claim(p.pulse) {
-		return
+		return false
 	}
 	p.lastID++
+	endOfPatience := time.Duration(a.sentAt.Load()) + patience
 	switch a.request.(type) {
+	case *kvpb.GetRequest:
+		a.overdueAt.Store(int64(endOfPatience + roundTrip))
+	case *kvpb.QueryRequest:
+		a.overdueAt.Store(int64(endOfPatience + roundTrip))
+		p.invoke(p.lastID, a, queryMethod, &kvpb.QueryResponse{})
+		return true
 	case *kvpb.ChangesRequest:
 		p.invoke(p.lastID, a, changesMethod, &kvpb.ChangesResponse{})
-		return
+		return true
 	case *kvpb.ScanRequest:
 		p.invoke(p.lastID, a, scanMethod, &kvpb.ScanResponse{})
-		return
-	case *kvpb.QueryRequest:
-		p.invoke(p.lastID, a, queryMethod, &kvpb.QueryResponse{})
-		return
+		return true
 	case *kvpb.GetTopologyRequest:
 		p.invoke(p.lastID, a, topologyMethod, &kvpb.GetTopologyResponse{})
-		return
+		return true
 	}
 
 	request := a.request
 	if a.windows != nil {
-		if now, backlog := p.nodeMillis(); now != 0 {
-			request, a.until = a.windows.open(request, now+backlog)
-			a.extraMillis.Store(a.windows.extraMillis(now, backlog))
+		if now := p.nodeMillis(); now != 0 {
+			delay := roundTrip.Milliseconds() + transfer
+			request, a.until = a.windows.open(request, now, delay)
+			extra := a.windows.extraMillis(delay)
+			a.extraMillis.Store(extra)
+			a.overdueAt.Store(int64(endOfPatience + time.Duration(extra)*time.Millisecond))
 		}
 	}
 	if request == nil {
 		a.reject(newError(ReasonInterrupted, "an earlier attempt has succeeded"))
-		return
+		return false
 	}
 	p.batch.add(p.lastID, request, timeout)
 	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.expectAnswer()
 	p.unanswered[p.lastID] = a
-	p.mu.Unlock()
-	if p.batch.isFull() {
-		p.flush()
-	}
+	return true
 }
 
 // checkIdentity returns an error if the node that has greeted is not the one that the attempt needs.
@@ -192,13 +207,37 @@ func (p *pipeline) checkIdentity(a *attempt) *Error {
 
 // flush sends the batch as one message.
 func (p *pipeline) flush() {
-	if p.batch.count == 0 {
-		return
+	client, roundTrip := p.node.client, p.pulse.roundTrip()
+	transfer := transferMillis(int64(p.batch.bytes), client.requestBytes.Load(), int64(client.ring.Load().members))
+	for _, a := range p.batch.attempts {
+		if !p.add(a, roundTrip, transfer) {
+			p.settle(a, false)
+			signal(p.sendDue)
+		}
 	}
-	// An error ends the stream, and the receiving goroutine learns its cause.
-	_ = p.stream.SendMsg(p.batch.message())
+	if p.batch.count > 0 {
+		// An error ends the stream, and the receiving goroutine learns its cause.
+		_ = p.stream.SendMsg(p.batch.message())
+	}
 	// SendMsg has encoded the message, and the channel has no stats handler that could read it later.
 	p.batch.reset()
+}
+
+// settle takes an attempt out of the limit, after its answer or because it is not sent.
+func (p *pipeline) settle(a *attempt, succeeded bool) {
+	if a.number != 0 {
+		p.limitMu.Lock()
+		defer p.limitMu.Unlock()
+		p.limit.answered(a.number, a.size, succeeded)
+	}
+}
+
+// askForRoom pings the node of a full stream, since a pong tells whether the calls that count are a backlog.
+func (p *pipeline) askForRoom() {
+	p.pulse.pingForRoom(p.node.client.now())
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.startWatchdog()
 }
 
 // ping sends an empty message, which the node answers at once.
@@ -207,6 +246,9 @@ func (p *pipeline) ping() {
 	p.askedAt = p.node.client.moment()
 	p.startWatchdog()
 	p.mu.Unlock()
+	p.limitMu.Lock()
+	p.limit.pinged()
+	p.limitMu.Unlock()
 	// An error ends the stream, and the receiving goroutine learns its cause.
 	_ = p.stream.SendMsg(&kvpb.PipelineRequest{})
 }
@@ -274,12 +316,14 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 	if now := client.momentOf(p.lastMessage); p.isProof(message, now) {
 		p.pulse.prove(now)
 	}
+	p.advanceLimit(message)
 	for _, answer := range message.GetOutcomes() {
 		a, ok := p.unanswered[answer.GetId()]
 		if !ok {
 			continue
 		}
 		delete(p.unanswered, answer.GetId())
+		p.settle(a, answer.GetError() == nil)
 		switch result := answer.GetOutcome().(type) {
 		case *kvpb.PipelineResponse_Outcome_Get:
 			a.finish(p.boot, result.Get, nil)
@@ -296,6 +340,23 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 		}
 	}
 	p.pulse.hear(message.GetPong(), p.outstanding() > 0, p.lastMessage.Sub(client.created))
+	if p.full.Load() {
+		signal(p.sendDue)
+	}
+}
+
+// advanceLimit prepares the limit for the outcomes of a message, and applies what a pong says about the backlog.
+func (p *pipeline) advanceLimit(message *kvpb.PipelineResponse) {
+	p.limitMu.Lock()
+	defer p.limitMu.Unlock()
+	p.limit.advance(p.node.client.now(), p.pulse.roundTrip())
+	if !message.GetPong() {
+		return
+	}
+	p.pulse.noteBacklog(message.Backlog)
+	if message.Backlog != nil && !message.GetBacklog() {
+		p.limit.release()
+	}
 }
 
 // isProof reports whether a message shows that the stream works now. The caller holds the lock.
@@ -311,6 +372,7 @@ func (p *pipeline) isProof(message *kvpb.PipelineResponse, now moment) bool {
 // retire lets the node end the stream once it has answered all that was sent.
 func (p *pipeline) retire() {
 	p.pulse.stopPings()
+	p.full.Store(false)
 	// CloseSend reports no errors; the receiving goroutine gets them.
 	_ = p.stream.CloseSend()
 	go p.failUnanswered()
@@ -318,7 +380,7 @@ func (p *pipeline) retire() {
 
 // drain waits until the node has answered all that was sent, or until the stream has stalled.
 func (p *pipeline) drain() {
-	p.flush()
+	p.full.Store(false)
 	// CloseSend reports no errors; the receiving goroutine gets them.
 	_ = p.stream.CloseSend()
 	// A frozen node never ends the stream, and the watchdog ends it only if an attempt is unanswered.

@@ -10,9 +10,10 @@ import (
 const (
 	// pingAfter is how long a node may be quiet while a call waits, before it gets a ping.
 	pingAfter = 10 * time.Millisecond
-	// pingInterval is the shortest time between two pings on a stream.
+	// pingInterval is the shortest time between two pings on a stream, unless they make room in a full one.
 	pingInterval = 100 * time.Millisecond
-	// silenceLimit is how long a node may be quiet while it owes an answer, before it counts as silent.
+	// silenceLimit is how long beyond the round trip a node may be quiet while it owes an answer, before it
+	// counts as silent.
 	silenceLimit = 500 * time.Millisecond
 	// doubtLimit is how long a ping may be followed by nothing, before the stream is in doubt. Twice this time
 	// is less than silenceLimit, so a call knows how the other owners are when its own node becomes silent.
@@ -46,11 +47,17 @@ type pulse struct {
 	pingOpen    bool
 	pingedAt    time.Duration
 	// lowest is the time of the fastest ping, which is due to the distance. Until the first pong, the time
-	// of the greeting stands in for it.
+	// of the greeting stands in for it. It is 0 for a node without pings.
 	lowest   time.Duration
 	measured bool
 	// lastLag is the time of the last answered ping, less the lowest.
 	lastLag time.Duration
+	// lastPingedAt is the time at which that ping has left.
+	lastPingedAt time.Duration
+	// backlog is what the last pong has said. It is nil for nodes up to release 1.3.0.
+	backlog *bool
+	// heardAt is the time of the last message, or part of one.
+	heardAt time.Duration
 	// quietSince is the time since which the node owes an answer or a pong and has sent nothing, or else never.
 	quietSince time.Duration
 	// provenAt is the time of the last timely greeting or pong, or outcome of a waiting call. Other messages
@@ -71,8 +78,8 @@ func (p *pulse) greet(offersPings bool, now time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.offersPings = offersPings
-	p.lowest = min(now-p.openedAt, silenceLimit)
 	if offersPings {
+		p.lowest = min(now-p.openedAt, silenceLimit)
 		p.sendPing(now)
 	}
 	p.greeted.Store(true)
@@ -105,7 +112,7 @@ func (p *pulse) forgive() {
 func (p *pulse) hear(pong, owesMore bool, now time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.quietSince = never
+	p.heardAt, p.quietSince = now, never
 	if owesMore || p.pingOpen && !pong {
 		p.quietSince = now
 	}
@@ -114,10 +121,56 @@ func (p *pulse) hear(pong, owesMore bool, now time.Duration) {
 		if !p.measured || took < p.lowest {
 			p.lowest, p.measured = took, true
 		}
-		p.pingOpen, p.lastLag = false, took-p.lowest
+		p.pingOpen, p.lastLag, p.lastPingedAt = false, took-p.lowest, p.pingedAt
 		signal(p.ponged)
 	}
 	p.publish()
+}
+
+// hearBytes records a part of a message, which ends a silence but no ping.
+func (p *pulse) hearBytes(now time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.heardAt, p.quietSince = now, max(p.quietSince, now)
+	p.publish()
+}
+
+func (p *pulse) noteBacklog(backlog *bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.backlog = backlog
+}
+
+func (p *pulse) roundTrip() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.lowest
+}
+
+// pingForRoom is for a full stream. While pongs make room, each is followed by the next ping at once.
+func (p *pulse) pingForRoom(now time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.offersPings && !p.pingOpen && p.backlog != nil && !*p.backlog {
+		p.sendPing(now)
+	}
+	p.pingIfAllowed(now)
+}
+
+// isPrompt reports whether a recent pong shows that neither the line nor a queue holds up an overdue call.
+// Otherwise it sends the ping that finds that out.
+func (p *pulse) isPrompt(sentAt, overdueAt, now time.Duration) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.offersPings {
+		return p.heardAt > sentAt
+	}
+	hasBacklog := p.backlog != nil && *p.backlog
+	prompt := overdueAt-p.lastPingedAt <= pingInterval && !hasBacklog && !p.lags(now)
+	if !prompt {
+		p.pingIfAllowed(now)
+	}
+	return prompt
 }
 
 // prove records a greeting, a pong or an outcome.
@@ -185,9 +238,16 @@ func (p *pulse) lags(now time.Duration) bool {
 	return now >= time.Duration(p.lagsFrom.Load())
 }
 
-// ails reports whether a call that waits for this node might do better at another.
+// ails reports whether an unsent call that waits for this node might do better at another.
 func (p *pulse) ails(now time.Duration) bool {
 	return p.lags(now) || p.share.Load() == 0
+}
+
+// isStalled reports whether a sent call may need another attempt. Lag alone is no reason, since it may be the
+// client's own queue on a slow line.
+func (p *pulse) isStalled(now time.Duration) bool {
+	owedFor, open := p.pongOwedFor(now)
+	return open && owedFor > p.roundTrip()+lagFloor || p.share.Load() == 0 || p.isSilent(now)
 }
 
 func (p *pulse) isSilent(now time.Duration) bool {
@@ -196,7 +256,10 @@ func (p *pulse) isSilent(now time.Duration) bool {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.quietFor(now) >= silenceLimit
+	if p.pingOpen {
+		return p.quietFor(now) >= p.lowest+silenceLimit
+	}
+	return !p.offersPings && p.quietFor(now) >= silenceLimit
 }
 
 // pongOwedFor returns the time for which an open ping has been followed by nothing, and false if none is open.
@@ -220,7 +283,7 @@ func (p *pulse) untilVerdict(now time.Duration) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.pingOpen {
-		for _, at := range []time.Duration{max(p.pingedAt, p.quietSince) + doubtLimit, p.quietSince + silenceLimit} {
+		for _, at := range []time.Duration{max(p.pingedAt, p.quietSince) + doubtLimit, p.quietSince + p.lowest + silenceLimit} {
 			if at > now {
 				return at - now
 			}

@@ -61,7 +61,7 @@ func (n *node) endOfSeeking() <-chan struct{} {
 func (n *node) seek(timeout time.Duration) {
 	n.client.Counters.Redials.Add(1)
 	n.seeking = make(chan struct{})
-	go n.replace(n.connection, newConnection(n, n.queue), timeout)
+	go n.replace(n.connection, newConnection(n), timeout)
 }
 
 func (n *node) replace(former, next *connection, timeout time.Duration) {
@@ -71,6 +71,7 @@ func (n *node) replace(former, next *connection, timeout time.Duration) {
 	if replaces {
 		n.connection = next
 		n.pulse.Store(next.firstPulse)
+		n.queue.releaseHeld()
 		close(former.replaced)
 		if n.replaced = append(n.replaced, former); len(n.replaced) > maxReplaced {
 			n.replaced[0].cancel()

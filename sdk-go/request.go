@@ -46,6 +46,15 @@ func isWrite(request proto.Message) bool {
 	return ok
 }
 
+// isUnary reports whether the request needs a call of its own, because streams cannot carry it.
+func isUnary(request proto.Message) bool {
+	switch request.(type) {
+	case *kvpb.ChangesRequest, *kvpb.ScanRequest, *kvpb.QueryRequest, *kvpb.GetTopologyRequest:
+		return true
+	}
+	return false
+}
+
 // withNextAttempt returns a copy of a write that tells the node that it may have been applied.
 func withNextAttempt(write proto.Message) proto.Message {
 	next := proto.Clone(write).(writeRequest)

@@ -10,8 +10,8 @@ import (
 	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// patience is how long a hedge, or a write that is repeated and not hedged, waits for a node that ails, and
-// how long a get or a query waits for one that seems healthy.
+// patience is how long a hedge, or a write that is repeated and not hedged, waits for a node that has stalled,
+// and how long a get or a query waits for one that seems healthy.
 const patience = 500 * time.Millisecond
 
 // round is one attempt of a call, together with its hedge if it gets one. The first success that
@@ -105,6 +105,7 @@ func (c *call) endOfPatience(from time.Time, extraMillis int64) time.Time {
 func (c *call) launch(n *node, request proto.Message) *attempt {
 	a := newAttempt(n, request, c.deadline, c.pinnedTo)
 	a.windows, a.departure, a.needsProof = c.windows, c.departure, c.needsProof()
+	a.halfTime, a.size, a.bypassesLimit = c.halfTime, c.size, c.ofLease || isUnary(request)
 	n.send(a)
 	return a
 }
@@ -152,7 +153,7 @@ func (r *round) hedgeFailed() {
 		r.hedge = c.launch(next, hedge.request)
 	} else if retryable(failure.reason) {
 		if c.failures++; c.failures < maxFailures || c.terms.persistent {
-			r.repeatAt = time.Now().Add(max(failure.retryAfter, backoff(c.failures)))
+			r.repeatAt = time.Now().Add(c.pause(max(failure.retryAfter, backoff(c.failures))))
 		}
 	}
 }
@@ -180,7 +181,7 @@ func (r *round) abandon(cause *Error) outcome {
 	return r.failure
 }
 
-// look moves or hedges the attempts if their node ails, as far as that is safe.
+// look moves the unsent attempts if their node ails, and hedges the sent ones as far as that is needed and safe.
 func (r *round) look() {
 	c, now := r.call, time.Now()
 	c.checkConnections(r.first)
@@ -196,7 +197,7 @@ func (r *round) look() {
 		return
 	}
 	if a := r.replaceable(); a != nil && !now.Before(c.stuckFrom(a)) {
-		better := c.betterNode(a, r.first)
+		better := c.nodeAfterStall(a, r.first)
 		// A node whose success came too late can serve the write again.
 		eligible := better != nil && (c.tried[better].count == 0 || c.windows.inUse() || better == a.node)
 		if eligible && !r.waitsAt(better) {
@@ -212,14 +213,24 @@ func (r *round) look() {
 	if r.first == nil || c.hedged && !repeats || !hedges && now.Before(r.patientUntil) {
 		return
 	}
-	better := c.betterNode(r.first, nil)
-	if better == nil && c.isQuickRead() && !now.Before(r.patientUntil) {
-		// A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
+	if !hedges && !c.mayRepeatWhileOpen() {
+		return
+	}
+	better := c.nodeAfterStall(r.first, nil)
+	if better == nil && r.first.isOverdue(c.client.now()) {
 		better = c.untriedOwner(r.first.node)
 	}
-	if better != nil && (c.tried[better].count == 0 || repeats || better == r.first.node) && (hedges || c.mayRepeatWhileOpen()) {
+	if better != nil && (c.tried[better].count == 0 || repeats || better == r.first.node) {
 		r.sendHedge(better, nil)
 	}
+}
+
+// nodeAfterStall is like betterNode, but for an attempt that was sent.
+func (c *call) nodeAfterStall(a, other *attempt) *node {
+	if !a.stream.Load().isStalled(c.client.now()) {
+		return nil
+	}
+	return c.betterNode(a, other)
 }
 
 // replaceable returns the newest attempt of a hedged call, if it is at a node and may be given up for another
@@ -240,7 +251,7 @@ func (r *round) replaceable() *attempt {
 	return newest
 }
 
-// stuckFrom returns the time from which a replaceable attempt is given up, if its node ails.
+// stuckFrom returns the time from which a replaceable attempt is given up, if its stream has stalled.
 func (c *call) stuckFrom(a *attempt) time.Time {
 	if c.windows.inUse() {
 		return c.endOfPatience(a.sentTime(), a.extraMillis.Load())
@@ -311,13 +322,14 @@ func (r *round) untilNextLook() time.Duration {
 		}
 	case c.hedged && r.repeatAt.IsZero():
 		return left
-	case c.isQuickRead() && now.Before(r.patientUntil):
-		delay = min(delay, r.patientUntil.Sub(now))
 	case c.mayHedge():
 	case !c.mayRepeatWhileOpen():
 		return left
 	case now.Before(r.patientUntil):
 		delay = min(doubtLimit, r.patientUntil.Sub(now))
+	}
+	if r.first != nil && !c.hedged {
+		delay = min(delay, r.first.untilOverdueLook(c.client.now()))
 	}
 	if a := cmp.Or(r.first, r.hedge); a != nil {
 		if stream := a.stream.Load(); stream != nil {
@@ -327,13 +339,16 @@ func (r *round) untilNextLook() time.Duration {
 	return min(delay, left)
 }
 
-// isQuickRead is false for a page of a scan or a watch, which takes long at a healthy node too.
-func (c *call) isQuickRead() bool {
-	switch c.request.(type) {
-	case *kvpb.GetRequest, *kvpb.QueryRequest:
-		return true
+// untilOverdueLook returns the delay until the attempt is overdue, or afterwards until its ping may have returned.
+func (a *attempt) untilOverdueLook(now time.Duration) time.Duration {
+	switch overdueAt := time.Duration(a.overdueAt.Load()); {
+	case overdueAt == 0:
+		return never
+	case now < overdueAt:
+		return overdueAt - now
+	default:
+		return max(pingAfter, (now-overdueAt)/3)
 	}
-	return false
 }
 
 // mayHedge reports whether two attempts at once do no harm. That holds for reads, and for linearizable

@@ -130,7 +130,15 @@ func TestAWaitEndsOnTimeWheneverTheNodeRousesItsCalls(t *testing.T) {
 					f.pass(pause)
 					f.nodes[0].takes(time.Hour)
 					f.client.config.Timeout = timeout
-					expectEqual(t, f.get(), min(patience, timeout/2))
+					began := time.Now()
+					_, err := f.client.Bucket(typeSiblings).Read(t.Context(), "key")
+					expectEqual(t, time.Since(began), min(patience, timeout))
+					if timeout < patience {
+						expectRefusal(t, err, ReasonDeadline)
+						f.expectSeen("0", "0")
+						return
+					}
+					noError(t, err)
 					f.expectSeen("0", "0", "1")
 				})
 			})
@@ -281,7 +289,7 @@ func TestAnUnappliedHedgeSaysNothingOfAFirstAttemptThatNeverEnds(t *testing.T) {
 	})
 }
 
-func TestOnlyAReadIsHedgedAtANodeThatAnswersPings(t *testing.T) {
+func TestAReadIsHedgedAtANodeThatAnswersPingsAndAWriteWithoutAWindowIsNot(t *testing.T) {
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].takes(time.Second)
 		expectEqual(t, f.get(), patience)

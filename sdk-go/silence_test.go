@@ -33,8 +33,8 @@ func TestABatchLeavesASilentNodeWithoutBudget(t *testing.T) {
 			f.useUpBudget()
 			f.nodes[0].freeze(time.Hour)
 			expectEqual(t, f.batch(typeLatest, writes), silenceLimit)
-			expectEqual(t, len(f.seen()), 2*maxConcurrentKeys)
-			expectEqual(t, f.client.Counters.FreeMoves.Load(), maxConcurrentKeys)
+			expectEqual(t, len(f.seen()), leastCalls+maxConcurrentKeys)
+			expectEqual(t, f.client.Counters.FreeMoves.Load(), leastCalls)
 			expectEqual(t, f.client.Counters.Redials.Load(), 0)
 		})
 	}
@@ -94,6 +94,7 @@ func TestCallsSurviveForgottenConnections(t *testing.T) {
 				t.Run(fmt.Sprintf("%s, resets %t, %s", name, resets, bucket), func(t *testing.T) {
 					inSetting(t, func(t *testing.T, f *fakeCluster) {
 						forgotten := f.forget(resets)
+						f.useUpBudget()
 						expectWithin(t, f.batch(bucket, writes), ms, 1100*ms)
 						got := f.received()
 						expectEqual(t, len(got), maxConcurrentKeys)

@@ -11,6 +11,9 @@ import (
 // that while slots move.
 const refreshInterval = 250 * time.Millisecond
 
+// maxSearches is the number of calls that may wait for the list of buckets.
+const maxSearches = 4096
+
 // topologyLane lets one goroutine at a time fetch the ring. No key shares it, because every bucket
 // has a name.
 var topologyLane = bucketKey{}
@@ -36,7 +39,7 @@ func (c *Client) awaitSeparator(ctx context.Context, outdated *ring, partitionKe
 		return c.fetchRing(ctx, outdated, nil)
 	default:
 		c.Counters.QueueFull.Add(1)
-		err := newError(ReasonOverloaded, "%d calls of this client wait for the list of buckets; make fewer at once", maxQueued)
+		err := newError(ReasonOverloaded, "%d calls of this client wait for the list of buckets; make fewer at once", maxSearches)
 		err.Key = partitionKey
 		return err
 	}

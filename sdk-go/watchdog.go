@@ -60,7 +60,11 @@ func (p *pipeline) watch() {
 }
 
 // untilAwaited returns the delay until an outstanding attempt counts as a waiting call, or else never.
+// A call that waits for the limit counts too, since all attempts before it may be abandoned.
 func (p *pipeline) untilAwaited(now time.Duration) time.Duration {
+	if p.full.Load() {
+		return 0
+	}
 	delay := never
 	for _, attempts := range []map[uint64]*attempt{p.unanswered, p.invoked} {
 		for _, a := range attempts {

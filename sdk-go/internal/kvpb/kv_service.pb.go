@@ -1930,6 +1930,7 @@ type PipelineResponse struct {
 	Pong          bool                        `protobuf:"varint,6,opt,name=pong,proto3" json:"pong,omitempty"`
 	TimeMillis    int64                       `protobuf:"varint,7,opt,name=time_millis,json=timeMillis,proto3" json:"time_millis,omitempty"`
 	LeadMillis    int64                       `protobuf:"varint,8,opt,name=lead_millis,json=leadMillis,proto3" json:"lead_millis,omitempty"`
+	Backlog       *bool                       `protobuf:"varint,9,opt,name=backlog,proto3,oneof" json:"backlog,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2018,6 +2019,13 @@ func (x *PipelineResponse) GetLeadMillis() int64 {
 		return x.LeadMillis
 	}
 	return 0
+}
+
+func (x *PipelineResponse) GetBacklog() bool {
+	if x != nil && x.Backlog != nil {
+		return *x.Backlog
+	}
+	return false
 }
 
 type MultiWriteRequest_Write struct {
@@ -2794,7 +2802,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\tincrement\x18\x06 \x01(\v2\".quorate.sdkgo.v1.IncrementRequestH\x00R\tincrement\x12C\n" +
 	"\n" +
 	"update_set\x18\a \x01(\v2\".quorate.sdkgo.v1.UpdateSetRequestH\x00R\tupdateSetB\x04\n" +
-	"\x02op\"\xf2\x06\n" +
+	"\x02op\"\x9d\a\n" +
 	"\x10PipelineResponse\x12G\n" +
 	"\bgreeting\x18\x01 \x01(\v2+.quorate.sdkgo.v1.PipelineResponse.GreetingR\bgreeting\x12F\n" +
 	"\boutcomes\x18\x02 \x03(\v2*.quorate.sdkgo.v1.PipelineResponse.OutcomeR\boutcomes\x12\x12\n" +
@@ -2805,7 +2813,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\vtime_millis\x18\a \x01(\x03R\n" +
 	"timeMillis\x12\x1f\n" +
 	"\vlead_millis\x18\b \x01(\x03R\n" +
-	"leadMillis\x1a\xa7\x01\n" +
+	"leadMillis\x12\x1d\n" +
+	"\abacklog\x18\t \x01(\bH\x01R\abacklog\x88\x01\x01\x1a\xa7\x01\n" +
 	"\bGreeting\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x12\n" +
 	"\x04boot\x18\x02 \x01(\x06R\x04boot\x12\x1d\n" +
@@ -2825,7 +2834,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\n" +
 	"update_set\x18\a \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSetB\t\n" +
 	"\aoutcomeB\b\n" +
-	"\x06_share2\xf4\x06\n" +
+	"\x06_shareB\n" +
+	"\n" +
+	"\b_backlog2\xf4\x06\n" +
 	"\tKvService\x12B\n" +
 	"\x03Get\x12\x1c.quorate.sdkgo.v1.GetRequest\x1a\x1d.quorate.sdkgo.v1.GetResponse\x12B\n" +
 	"\x03Put\x12\x1c.quorate.sdkgo.v1.PutRequest\x1a\x1d.quorate.sdkgo.v1.PutResponse\x12K\n" +

@@ -1,0 +1,86 @@
+package quorate
+
+import (
+	"math"
+	"time"
+)
+
+const (
+	// A stream may always leave this many calls, and this many bytes of requests, unanswered.
+	leastCalls = 64
+	leastBytes = 64 << 10
+
+	// queueTime is the length of the queue that a stream keeps on a full line or at a busy node.
+	queueTime = 250 * time.Millisecond
+)
+
+// sendLimit keeps the backlog in the client, where it costs nothing and can still move. A stream may leave as
+// many calls, and as many bytes of requests, unanswered as have succeeded in the last queueTime plus a round
+// trip, which is Little's law. It reads no clock, and numbers the calls from 1 in the order of their sending.
+type sendLimit struct {
+	calls, bytes int
+	// These sums decay only while calls count, so an idle client keeps its limit.
+	succeededCalls, succeededBytes float64
+	decayedAt                      time.Duration
+	lastNumber                     uint64
+	// The calls up to releasedNumber do not count.
+	releasedNumber uint64
+	// These fields describe the calls that count, and were sent before the last ping.
+	pingedNumber             uint64
+	pingedCalls, pingedBytes int
+}
+
+// advance is due before each batch and each message with answers.
+func (l *sendLimit) advance(now, roundTrip time.Duration) {
+	if l.calls > 0 {
+		kept := math.Exp(float64(l.decayedAt-now) / float64(queueTime+roundTrip))
+		l.succeededCalls *= kept
+		l.succeededBytes *= kept
+	}
+	l.decayedAt = now
+}
+
+// fits lets a request that is larger than the limit leave alone.
+func (l *sendLimit) fits(size int) bool {
+	total := l.bytes + size
+	return l.calls == 0 ||
+		(l.calls < leastCalls || float64(l.calls) < l.succeededCalls) && (total <= leastBytes || float64(total) <= l.succeededBytes)
+}
+
+// sent returns the number of the call.
+func (l *sendLimit) sent(size int) uint64 {
+	l.calls++
+	l.bytes += size
+	l.lastNumber++
+	return l.lastNumber
+}
+
+// answered is also due for an attempt that its call has given up.
+func (l *sendLimit) answered(number uint64, size int, succeeded bool) {
+	if succeeded {
+		l.succeededCalls++
+		l.succeededBytes += float64(size)
+	}
+	if number <= l.releasedNumber {
+		return
+	}
+	l.calls--
+	l.bytes -= size
+	if number <= l.pingedNumber {
+		l.pingedCalls--
+		l.pingedBytes -= size
+	}
+}
+
+func (l *sendLimit) pinged() {
+	l.pingedNumber, l.pingedCalls, l.pingedBytes = l.lastNumber, l.calls, l.bytes
+}
+
+// release is for a pong that reports no backlog. The calls before its ping then wait for something else, such
+// as a locked key, and must not hold up others.
+func (l *sendLimit) release() {
+	l.calls -= l.pingedCalls
+	l.bytes -= l.pingedBytes
+	l.releasedNumber = l.pingedNumber
+	l.pingedCalls, l.pingedBytes = 0, 0
+}
