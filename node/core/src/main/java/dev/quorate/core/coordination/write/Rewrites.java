@@ -76,8 +76,14 @@ final class Rewrites {
     void addAgain(WriteCommand first, KeyHash hash, long deadlineNanos, Consumer<Result<WriteAnswer>> done) {
         addsRewritten.increment();
         WriteCommand command = coordinator.underPresentRow(first, hash);
-        WriteAttempt second =
-                new WriteAttempt(coordinator, command, hash, local.node().timeUntil(deadlineNanos), null, result -> {
+        WriteAttempt second = new WriteAttempt(
+                coordinator,
+                WriteStart.addAgain(),
+                command,
+                hash,
+                local.node().timeUntil(deadlineNanos),
+                null,
+                result -> {
                     if (result instanceof Result.Failed<WriteAnswer> failed
                             && failed.failure().kind().nothingWritten()) {
                         done.accept(Result.failed(new Failure(
@@ -86,7 +92,7 @@ final class Rewrites {
                         done.accept(result);
                     }
                 });
-        second.addAgain();
+        second.begin();
     }
 
     /** {@code done} is called exactly once, at the latest at the write's deadline. */
@@ -124,8 +130,10 @@ final class Rewrites {
             return;
         }
         WriteCommand command = coordinator.underPresentRow(first.command(), first.hash());
+        WriteStart start = WriteStart.rewrite(
+                local.versions().readContext(found).union(first.answer().context()), first.asOf());
         WriteAttempt second =
-                new WriteAttempt(coordinator, command, first.hash(), timeLeft(first), first.entry(), result -> {
+                new WriteAttempt(coordinator, start, command, first.hash(), timeLeft(first), first.entry(), result -> {
                     if (result instanceof Result.Failed<WriteAnswer> failed
                             && failed.failure().kind().nothingWritten()) {
                         done.accept(unfinished(first, failed.failure().neededMillis(), hasValue(found)));
@@ -134,7 +142,7 @@ final class Rewrites {
                         done.accept(result);
                     }
                 });
-        second.rewrite(local.versions().readContext(found).union(first.answer().context()), first.asOf());
+        second.begin();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.quorate.core.coordination.write;
 import dev.quorate.core.coordination.quorum.ReplicaTimes;
 import dev.quorate.core.coordination.quorum.WriteQuorum;
 import dev.quorate.core.coordination.write.WriteSemantics.FollowUp;
+import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -42,14 +43,28 @@ import org.jspecify.annotations.Nullable;
  * One attempt at one write, with the same steps for every type of bucket: it checks that a quorum is reachable, reads
  * other owners if the write needs that, builds and stores this node's record, replicates it through
  * {@link WriteFanOut}, and answers when W nodes have it. {@link WriteSemantics} decides what differs by type. A plain
- * write that was not alone on a majority of the owners continues in {@link Rewrites}. Confined to the event loop.
+ * write that was not alone on a majority of the owners continues in {@link Rewrites}. {@link WritePhase} has its states. Confined to the event loop.
  */
 final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.Outcome {
     private static final String TOO_MANY_WRITES = "too many writes of this key are waiting";
 
+    /**
+     * What the answer will say of the record that is being replicated.
+     *
+     * @param incomplete whether a plain write needs a second copy even if it is alone
+     */
+    private record Replicated(
+            Dot dot,
+            CausalContext context,
+            @Nullable VersionedObject siblings,
+            long number,
+            long numberExpiryMillis,
+            boolean incomplete) {}
+
     private final WriteCoordinator coordinator;
     private final LocalReplica local;
     private final NodeContext node;
+    private final WriteStart start;
     private final WriteCommand command;
     private final Key key;
     private final KeyHash hash;
@@ -60,40 +75,37 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private final WriteFanOut fanOut;
     private final long begunNanos;
     private final long deadlineNanos;
-    private @Nullable ReplicaTimes times;
-    private DeadlineWheel.Handle timer;
     private final Bucket.BlindWrites policy;
     private final WriteSemantics semantics;
     private final boolean plain;
-    private long asOf;
+    private final long asOf;
+    private final FollowUp followUp;
     // Null unless the owners judge the write.
-    private @Nullable ContestTally tally;
-    // REWRITTEN for a second copy, even if that is not plain because the bucket's policy has changed since the first.
-    private Overwrite overwrite = Overwrite.UNKNOWN;
-    // Null until this attempt has minted a dot, or has taken over that of an earlier one.
-    private @Nullable Dot ownDot;
-    private int expirySeconds;
-    private CausalContext alsoSuperseded = CausalContext.EMPTY;
-    // What other owners held before a removal in a set or counter.
-    private RemovalReads.@Nullable Observed observed;
-    // This node's record before the write. Set only while the next one is built, so that no waiting write retains it.
-    private @Nullable StoredRecord replaced;
-    private long number;
-    private long numberExpiryMillis;
-    private FollowUp followUp = FollowUp.NONE;
-    private boolean sentIncomplete;
-    private boolean missedMark;
-    private boolean quorumMet;
-    private @Nullable CausalContext answerContext;
-    private @Nullable VersionedObject answerObject;
-    private boolean finished;
+    private final @Nullable ContestTally tally;
     // Null unless a single node may acknowledge the write.
     private final @Nullable LoneCopy lone;
+
+    private WritePhase phase = WritePhase.NEW;
+    private DeadlineWheel.Handle timer;
+
+    // READING sets these. The first is what other owners held before a removal in a set or counter.
+    private RemovalReads.@Nullable Observed observed;
+    private CausalContext alsoSuperseded;
+
+    // BUILDING sets these. This node's former record is kept only while the next one is built, so that no waiting write
+    // retains it.
+    private @Nullable StoredRecord replaced;
     private @Nullable Dot firstDot;
-    private boolean awaitsSafeCopy;
+    private int expirySeconds;
+
+    // REPLICATING sets these.
+    private @Nullable Replicated replicated;
+    private @Nullable ReplicaTimes times;
+    private boolean missedMark;
 
     WriteAttempt(
             WriteCoordinator coordinator,
+            WriteStart start,
             WriteCommand command,
             KeyHash hash,
             Duration timeout,
@@ -102,6 +114,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         this.coordinator = coordinator;
         this.local = coordinator.local;
         this.node = local.node();
+        this.start = start;
+        this.alsoSuperseded = start.superseded();
         this.command = command;
         this.key = command.key();
         this.hash = hash;
@@ -111,7 +125,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         this.owners = local.ownership().writeOwners(key, hash);
         this.begunNanos = node.clock().nanos();
         this.deadlineNanos = begunNanos + timeout.toNanos();
-        this.asOf = ring.version().packed();
+        this.asOf = start.kind() == WriteStart.Kind.REWRITE
+                ? start.asOf()
+                : ring.version().packed();
         Bucket bucket = local.keyspace().bucketOf(key);
         this.policy = bucket == null ? Bucket.BlindWrites.SIBLING : bucket.blindWrites();
         this.semantics = coordinator.semantics.of(bucket);
@@ -126,10 +142,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 coordinator.quorums.forWrite(
                         key, command.level(), command.localQuorum(), command.w(), command.pw(), owners),
                 this);
-        this.tally = command.isConditional() && ring.allows(Feature.CONDITIONS)
-                ? ContestTally.ofConditional(owners.size(), ownersForAlone(owners.size()), fanOut.ownPosition())
-                        .within(fanOut.quorum())
-                : null;
+        boolean plainFirstCopy = plain && !start.isSecondCopy();
+        this.followUp = plainFirstCopy
+                ? semantics.followUp(command, start.kind() == WriteStart.Kind.REPLICATE_AGAIN)
+                : FollowUp.NONE;
+        this.tally = plainFirstCopy ? plainTally() : conditionalTally();
         this.lone = LoneCopy.of(local, fanOut.quorum().required(), owners.size());
         this.timer = node.timers().after(timeout, this::expire);
     }
@@ -143,33 +160,59 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     }
 
     /** Makes the checks that need no record, then writes. */
-    void begin(boolean retryOfUnknown) {
-        Failure unsafeRetry = retryOfUnknown ? semantics.refusesUnknownRetry(command) : null;
+    void begin() {
+        if (start.kind() == WriteStart.Kind.REPLICATE_AGAIN) {
+            enter(WritePhase.BUILDING);
+            withRecord(this::replicateAgain);
+            return;
+        }
+        Failure unsafeRetry = start.mayDuplicate() ? semantics.refusesUnknownRetry(command) : null;
         Failure early = unsafeRetry != null ? unsafeRetry : refuseEarly();
         if (early != null) {
             finish(Result.failed(early));
-        } else if (plain) {
-            followUp = semantics.followUp(command, false);
-            tally = plainTally();
-            write(retryOfUnknown);
+        } else if (start.kind() == WriteStart.Kind.ADD_AGAIN) {
+            observeAndWrite();
+        } else if (plain || start.kind() == WriteStart.Kind.REWRITE) {
+            write();
         } else if (semantics.readsFirst(command)) {
             observeAndWrite();
         } else if (tally == null) {
-            write(retryOfUnknown);
+            write();
         } else {
-            coordinator.conditions.askOwners(
-                    command, hash, node.timeUntil(deadlineNanos).dividedBy(2), result -> {
-                        if (result instanceof Result.Answered<CausalContext> passed) {
-                            alsoSuperseded = passed.answer();
-                            write(retryOfUnknown);
-                        } else if (result instanceof Result.Failed<CausalContext> refused) {
-                            finish(Result.failed(refused.failure()));
-                        }
-                    });
+            checkConditionAndWrite();
         }
     }
 
+    /** Events that come after the end change no phase. */
+    private void enter(WritePhase next) {
+        if (!isFinished()) {
+            Check.state(phase.leadsTo(next), "a write has skipped a phase after %s", phase);
+            Check.state(
+                    next == WritePhase.FINISHED || (replicated == null) == (next.compareTo(WritePhase.REPLICATING) < 0),
+                    "a write has a record exactly from its replication on");
+            phase = next;
+        }
+    }
+
+    private boolean isFinished() {
+        return phase == WritePhase.FINISHED;
+    }
+
+    private void checkConditionAndWrite() {
+        enter(WritePhase.READING);
+        coordinator.conditions.askOwners(
+                command, hash, node.timeUntil(deadlineNanos).dividedBy(2), result -> {
+                    if (result instanceof Result.Answered<CausalContext> passed) {
+                        alsoSuperseded = passed.answer();
+                        write();
+                    } else if (result instanceof Result.Failed<CausalContext> refused) {
+                        finish(Result.failed(refused.failure()));
+                    }
+                });
+    }
+
     private void observeAndWrite() {
+        enter(WritePhase.READING);
         List<NodeId> readable = local.ownership().owners(key, hash);
         coordinator.removalReads.observe(
                 command,
@@ -179,8 +222,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 result -> {
                     if (result instanceof Result.Answered<RemovalReads.Observed> read) {
                         observed = read.answer();
-                        overwrite = observed.overwrite();
-                        write(false);
+                        write();
                     } else if (result instanceof Result.Failed<RemovalReads.Observed> unread) {
                         refused(unread.failure());
                     }
@@ -200,81 +242,49 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
     }
 
-    /**
-     * Makes the second copy of a plain write, which supersedes {@code read} and this node's record, and is not judged. A failure that says that nothing
-     * was written refers to this copy alone.
-     */
-    void rewrite(CausalContext read, long firstAsOf) {
-        alsoSuperseded = read;
-        asOf = firstAsOf;
-        overwrite = Overwrite.REWRITTEN;
-        Failure early = refuseEarly();
-        if (early != null) {
-            finish(Result.failed(early));
-        } else {
-            write(false);
-        }
+    private @Nullable ContestTally conditionalTally() {
+        return command.isConditional() && ring.allows(Feature.CONDITIONS)
+                ? ContestTally.ofConditional(owners.size(), ownersForAlone(owners.size()), fanOut.ownPosition())
+                        .within(fanOut.quorum())
+                : null;
     }
 
-    /** Makes the second copy of an add, which takes along the marks that a read of the owners finds. Its failures refer to this copy alone. */
-    void addAgain() {
-        Failure early = refuseEarly();
-        if (early != null) {
-            finish(Result.failed(early));
-        } else {
-            observeAndWrite();
-        }
+    /** REWRITTEN for a second copy, even if that is not plain because the bucket's policy has changed since the first. */
+    private Overwrite overwrite() {
+        return observed == null ? start.overwrite() : observed.overwrite();
     }
 
-    /** Builds the write anew, on top of an earlier attempt that missed its quorum. */
-    void beginAgain(RequestLedger.KnownWrite earlier) {
-        ownDot = earlier.dot();
-        alsoSuperseded = earlier.effective();
-        begin(true);
+    private void write() {
+        enter(WritePhase.BUILDING);
+        withRecord(lookup -> apply(lookup, false));
     }
 
-    private void write(boolean retryOfUnknown) {
-        boolean accepted = local.records().update(key, hash, lookup -> apply(lookup, retryOfUnknown, false));
-        if (!accepted) {
+    private void withRecord(Consumer<Lookup> step) {
+        if (!local.records().update(key, hash, step)) {
             finish(neverBegan(TOO_MANY_WRITES));
         }
     }
 
-    /**
-     * The first attempt was minted here and missed its quorum: replicates the present record, if that includes it, with
-     * the same dot.
-     */
-    void replicateAgain(RequestLedger.KnownWrite known) {
-        ownDot = known.dot();
-        overwrite = known.overwrite();
-        if (plain) {
-            followUp = semantics.followUp(command, true);
-            tally = plainTally();
+    private void replicateAgain(Lookup lookup) {
+        if (isFinished()) {
+            return;
         }
-        boolean accepted = local.records().update(key, hash, lookup -> {
-            if (finished) {
-                return;
-            }
-            Dot dot = known.dot();
-            StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
-            if (dot == null || held == null || !semantics.stillHolds(held, dot) || !fanOut.hasOwnPosition()) {
-                // The record was damaged and perhaps replaced by those of others, or was delivered to its owner.
-                // Replicating it would acknowledge a write that is stored nowhere.
-                finish(unknown(
-                        node.self(),
-                        Failure.Kind.QUORUM_NOT_MET,
-                        "this node no longer has the record of the first attempt"));
-                return;
-            }
-            if (lone != null && !lone.noteStored(held, dot)) {
-                finish(neverBegan("the log of this node is backed up"));
-                return;
-            }
-            replicate(held, dot, known.effective(), local.records().barrier(hash));
-        });
-        if (!accepted) {
-            finish(neverBegan(TOO_MANY_WRITES));
+        Dot dot = start.dot();
+        StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
+        if (dot == null || held == null || !semantics.stillHolds(held, dot) || !fanOut.hasOwnPosition()) {
+            // The record was damaged and perhaps replaced by those of others, or was delivered to its owner.
+            // Replicating it would acknowledge a write that is stored nowhere.
+            finish(unknown(
+                    node.self(),
+                    Failure.Kind.QUORUM_NOT_MET,
+                    "this node no longer has the record of the first attempt"));
+            return;
         }
+        if (lone != null && !lone.noteStored(held, dot)) {
+            finish(neverBegan("the log of this node is backed up"));
+            return;
+        }
+        replicate(held, dot, start.superseded(), local.records().barrier(hash));
     }
 
     private List<NodeId> countingOwners() {
@@ -319,12 +329,12 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 semantics.onlyRemoves(command) ? WriteKind.CLIENT_DELETE : WriteKind.CLIENT_PUT);
     }
 
-    private void apply(Lookup lookup, boolean retryOfUnknown, boolean bootRenewed) {
-        if (finished) {
+    private void apply(Lookup lookup, boolean bootRenewed) {
+        if (isFinished()) {
             // The deadline passed while the write waited for its turn. No dot was minted, so nothing was written.
             return;
         }
-        if ((plain || !semantics.toleratesLateWrites() || overwrite == Overwrite.REWRITTEN)
+        if ((plain || !semantics.toleratesLateWrites() || overwrite() == Overwrite.REWRITTEN)
                 && node.clock().nanos() >= deadlineNanos) {
             // The timer is late, as after a pause. The client has given up, and may have written the key again.
             expire();
@@ -349,7 +359,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             return;
         }
         StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
-        CausalContext effective = semantics.effectiveContext(command, policy, held, retryOfUnknown);
+        CausalContext effective =
+                semantics.effectiveContext(command, policy, held, start.mayDuplicate() && observed == null);
         if (effective == null) {
             finish(Result.failed(Failure.of(Failure.Kind.CONTEXT_REQUIRED)));
             return;
@@ -359,7 +370,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         // This check comes first: if another process has used this node's identity, valid contexts would look forged
         // below.
         if (local.versions().alreadyNames(held, CausalContext.EMPTY, mint.peek())) {
-            renewBoot(retryOfUnknown, bootRenewed);
+            renewBoot(bootRenewed);
             return;
         }
         Failure refused = refuse(held, effective);
@@ -368,7 +379,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             return;
         }
         if (local.versions().alreadyNames(held, effective, mint.peek())) {
-            renewBoot(retryOfUnknown, bootRenewed);
+            renewBoot(bootRenewed);
             return;
         }
         expirySeconds = local.lifetimes().expiryOf(command);
@@ -406,10 +417,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             finish(Result.failed(coordinator.refusals.tooLarge(built.size(), local.largestRecordBytes())));
             return;
         }
-        ownDot = dot;
         StoredRecord record = fanOut.plan(built);
         if (entry != null) {
-            entry.minted(dot, effective, overwrite);
+            entry.minted(dot, effective, overwrite());
         }
         local.work().written(hash, record.object().valueBytes(), 1);
         WriteBatch batch = new WriteBatch();
@@ -423,7 +433,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
      * Another process has used this node's identity: replicas that know the dot already would drop the new write
      * (rules.md A2).
      */
-    private void renewBoot(boolean retryOfUnknown, boolean bootRenewed) {
+    private void renewBoot(boolean bootRenewed) {
         DotMint mint = coordinator.mint;
         if (bootRenewed) {
             throw new IllegalStateException(
@@ -435,10 +445,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                         .with("cause", "it cannot store a new boot number: " + failure.getMessage())));
                 return;
             }
-            boolean accepted = local.records().update(key, hash, again -> apply(again, retryOfUnknown, true));
-            if (!accepted) {
-                finish(neverBegan(TOO_MANY_WRITES));
-            }
+            withRecord(again -> apply(again, true));
         });
     }
 
@@ -463,16 +470,17 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private void replicate(
             StoredRecord record, Dot dot, CausalContext effective, CompletionStage<Storage.Durable> durable) {
         VersionedObject object = record.object();
-        sentIncomplete = semantics.isIncomplete(followUp, object);
-        number = semantics.numberIn(record);
-        numberExpiryMillis = semantics.numberExpiryMillis(command, record);
-        if (command.returnSiblings() && coordinator.sizes.fits(object, key)) {
-            answerContext = local.versions().readContext(object);
-            answerObject = object;
-        } else {
-            answerContext = contextOfAnswer(effective, dot, object);
-            answerObject = command.returnSiblings() ? itselfAlone(object, dot, answerContext) : null;
-        }
+        boolean withAll = command.returnSiblings() && coordinator.sizes.fits(object, key);
+        CausalContext context =
+                withAll ? local.versions().readContext(object) : contextOfAnswer(effective, dot, object);
+        replicated = new Replicated(
+                dot,
+                context,
+                withAll ? object : command.returnSiblings() ? itselfAlone(object, dot, context) : null,
+                semantics.numberIn(record),
+                semantics.numberExpiryMillis(command, record),
+                semantics.isIncomplete(followUp, object));
+        enter(WritePhase.REPLICATING);
         fanOut.start(object, asOf, tally != null);
         Runnable heldHere = () -> {
             if (tally != null) {
@@ -505,7 +513,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         // A condition is judged by the whole row, a plain write by the owners that count for its quorum.
         if (tally != null && (!plain || fanOut.quorum().counts(position))) {
             tally.add(position, contest);
-            if (quorumMet && !tally.isOpen()) {
+            if (phase == WritePhase.JUDGING && !tally.isOpen()) {
                 answer();
             }
         }
@@ -513,12 +521,12 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     @Override
     public void replicaEnded(NodeId replica, boolean stored) {
-        if (!finished) {
+        if (!isFinished()) {
             times = ReplicaTimes.plus(times, local, begunNanos, replica, stored);
         }
         if (lone != null && stored) {
             lone.storedOn(replica);
-            if (awaitsSafeCopy) {
+            if (phase == WritePhase.UNSAFE) {
                 met();
             }
         }
@@ -532,15 +540,15 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     /** A judged write waits a moment longer for owners that could make it alone. */
     private void met() {
-        awaitsSafeCopy = lone != null && !lone.isSafe();
-        if (awaitsSafeCopy) {
+        if (lone != null && !lone.isSafe()) {
+            enter(WritePhase.UNSAFE);
             fanOut.hurrySpareOwners();
             return;
         }
-        quorumMet = true;
+        enter(WritePhase.JUDGING);
         if (tally == null || !tally.isOpen()) {
             answer();
-        } else if (!finished) {
+        } else if (!isFinished()) {
             fanOut.hurrySpareOwners();
             timer.cancel();
             Duration half = node.timeUntil(deadlineNanos).dividedBy(2);
@@ -550,11 +558,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     }
 
     private void answer() {
-        CausalContext context = answerContext;
-        Dot dot = ownDot;
-        if (finished || context == null || dot == null) {
+        if (isFinished()) {
             return;
         }
+        Replicated written = Objects.requireNonNull(replicated);
         if (missedMark) {
             end();
             coordinator.rewrites.addAgain(command, hash, deadlineNanos, done);
@@ -565,20 +572,27 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 ? fanOut.report(
                         command.w(),
                         Contest.UNKNOWN,
-                        contest == Contest.ALONE && followUp == FollowUp.REWRITE ? Overwrite.AT_ONCE : overwrite)
-                : fanOut.report(command.w(), contest, overwrite);
+                        contest == Contest.ALONE && followUp == FollowUp.REWRITE ? Overwrite.AT_ONCE : overwrite())
+                : fanOut.report(command.w(), contest, overwrite());
         WriteAnswer answer = new WriteAnswer(
-                context,
-                answerObject,
+                written.context(),
+                written.siblings(),
                 times == null ? report : report.withTimes(timesIfSlow()),
                 0,
-                number,
-                numberExpiryMillis);
-        if (plain && tally != null && (contest != Contest.ALONE || sentIncomplete)) {
+                written.number(),
+                written.numberExpiryMillis());
+        if (plain && tally != null && (contest != Contest.ALONE || written.incomplete())) {
             end();
             coordinator.rewrites.complete(
                     new Rewrites.FirstCopy(
-                            command.withExpiry(expirySeconds), hash, dot, asOf, deadlineNanos, entry, answer, followUp),
+                            command.withExpiry(expirySeconds),
+                            hash,
+                            written.dot(),
+                            asOf,
+                            deadlineNanos,
+                            entry,
+                            answer,
+                            followUp),
                     done);
         } else {
             finish(Result.of(answer));
@@ -596,7 +610,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     private void expire() {
         finish(
-                answerContext == null
+                replicated == null
                         ? neverBegan("the deadline passed before the write began")
                         : Result.failed(quorumNotMet()));
     }
@@ -615,7 +629,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     /** This attempt minted no dot and never will. If it was to replicate that of an earlier one, the outcome is unknown. */
     private Result<WriteAnswer> neverBegan(String cause) {
-        return ownDot != null
+        return start.dot() != null
                 ? unknown(node.self(), Failure.Kind.QUORUM_NOT_MET, cause)
                 : Result.failed(Failure.of(Failure.Kind.OVERLOADED).with("cause", cause));
     }
@@ -628,7 +642,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 .with("nodes", quorum.acknowledged())
                 .with("replicas", countingOwners());
         failure = quorum.explain(failure);
-        if (awaitsSafeCopy) {
+        if (phase == WritePhase.UNSAFE) {
             failure = failure.with("cause", "neither the disk of " + node.self() + " nor a second node has stored it");
         }
         String slow = timesIfSlow();
@@ -636,14 +650,14 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     }
 
     private void finish(Result<WriteAnswer> result) {
-        if (!finished) {
+        if (!isFinished()) {
             end();
             done.accept(result);
         }
     }
 
     private void end() {
-        finished = true;
+        enter(WritePhase.FINISHED);
         timer.cancel();
         fanOut.over();
     }

@@ -91,16 +91,16 @@ public final class WriteCoordinator {
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
     public void write(WriteCommand asked, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
         WriteCommand command = underPresentRow(asked, hash);
-        boolean retry = command.attempt() > 1;
+        WriteStart start = WriteStart.ofUnknown(command.attempt());
         if (command.requestId().isEmpty()) {
-            new WriteAttempt(this, command, hash, timeout, null, done).begin(retry);
+            new WriteAttempt(this, start, command, hash, timeout, null, done).begin();
             return;
         }
         KeyHash id = ledger.idOf(command, hash);
         RequestLedger.KnownWrite known = ledger.find(id, local.nowSeconds());
         if (known == null || known.wasReadBy(command)) {
             RequestLedger.KnownWrite entry = ledger.open(id, command);
-            new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).begin(retry);
+            new WriteAttempt(this, start, command, hash, timeout, entry, closing(entry, done)).begin();
             return;
         }
         if (command.attempt() <= 1 && !known.isOf(command)) {
@@ -131,9 +131,18 @@ public final class WriteCoordinator {
             ledger.reopen(known);
             if (semantics.of(local.keyspace().bucketOf(command.key())).rebuildsOnRetry()) {
                 RequestLedger.KnownWrite entry = ledger.open(id, command);
-                new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).beginAgain(known);
+                new WriteAttempt(this, WriteStart.rebuild(known), command, hash, timeout, entry, closing(entry, done))
+                        .begin();
             } else {
-                new WriteAttempt(this, command, hash, timeout, known, closing(known, done)).replicateAgain(known);
+                new WriteAttempt(
+                                this,
+                                WriteStart.replicateAgain(known),
+                                command,
+                                hash,
+                                timeout,
+                                known,
+                                closing(known, done))
+                        .begin();
             }
         }
     }
