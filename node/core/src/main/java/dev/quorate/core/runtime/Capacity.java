@@ -47,7 +47,12 @@ public final class Capacity {
 
     /** Whether there is no room for another request of any client. */
     public boolean isExhausted() {
-        return operations >= maxOperations || bytes >= maxBytes;
+        return hasAllOperations() || bytes >= maxBytes;
+    }
+
+    /** Whether as many operations are under way as may be. */
+    public boolean hasAllOperations() {
+        return operations >= maxOperations;
     }
 
     /**

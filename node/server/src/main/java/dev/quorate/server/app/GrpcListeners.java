@@ -90,7 +90,8 @@ final class GrpcListeners {
                 defect -> context.defects().note("waiting call", defect),
                 context.metrics());
         this.standstill = turns.standstill();
-        this.connections = new ClientConnections(context.capacity(), turns, context.loop(), context.metrics());
+        this.connections =
+                new ClientConnections(context.capacity(), turns, context.buffers(), context.loop(), context.metrics());
         this.admission = new Admission(context.capacity(), connections, context.metrics());
     }
 

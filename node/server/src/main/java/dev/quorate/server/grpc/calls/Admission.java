@@ -178,11 +178,23 @@ public final class Admission implements ServerInterceptor {
         return capacity.isExhaustedFor(client.expectedBytes());
     }
 
+    /** Whether only memory keeps the client from starting another operation. */
+    public boolean lacksMemory(ClientConnection client) {
+        return lacksRoom(client) && !capacity.hasAllOperations();
+    }
+
+    /** Whether a read of the client may start again that has found no room for a value of this size. */
+    public boolean hasRoomForRead(ClientConnection client, long valueBytes) {
+        return !lacksRoom(client) && capacity.hasRoomFor(valueBytes, 0) && !client.isReadingEnough();
+    }
+
     /** Why the client may not start another operation; null if it may. */
     public @Nullable Failure objectionTo(ClientConnection client) {
-        if (!lacksRoom(client)) {
-            return null;
-        }
+        return lacksRoom(client) ? refuse(client) : null;
+    }
+
+    /** Counts the refusal of an operation for which there is no room, and returns it. */
+    public Failure refuse(ClientConnection client) {
         client.refused();
         return refuse();
     }

@@ -3,7 +3,6 @@ package dev.quorate.server.grpc.calls;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ClientQueue;
-import dev.quorate.server.system.SocketBuffers;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -17,6 +16,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2RemoteFlowControll
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +53,6 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
 
     /** After this many looks without a refusal, the client may have twice as many calls. */
     private static final int LOOKS_TO_GROW = 10;
-    /** So many bytes of a client's requests may always wait. */
-    private static final int HARMLESS_BACKLOG_BYTES = 64 << 10;
 
     private final Capacity capacity;
     private final ClientQueue queue;
@@ -75,6 +74,11 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     private long owedBytes;
     /** Of incomplete requests. */
     private long arrivedBytes;
+
+    private long progress;
+
+    /** By the number of their stream. */
+    private final Map<Integer, Runnable> arrivalWatchers = new HashMap<>(0);
 
     private int underWay;
     /** Of these, operations of MultiGet, MultiWrite and pipelines, which limit themselves. */
@@ -105,12 +109,8 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
         this.toldCalls = mostCalls;
     }
 
-    /**
-     * gRPC has taken over the connection.
-     *
-     * @param onBacklog runs if the client adds to its waiting requests while the memory of the sockets is nearly used up
-     */
-    void established(Runnable onBacklog) {
+    /** gRPC has taken over the connection. */
+    void established() {
         ChannelHandlerContext context =
                 channel == null ? null : channel.pipeline().context(Http2ConnectionHandler.class);
         if (context != null) {
@@ -118,14 +118,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
             context.pipeline().addBefore(context.name(), null, this);
             http2Context = context;
             http2 = (Http2ConnectionHandler) context.handler();
-            RequestDiscarder.discard(http2, unreadBytes -> {
-                if (unreadBytes + arrivedBytes > HARMLESS_BACKLOG_BYTES
-                        && context.channel().isOpen()
-                        && context.alloc() instanceof SocketBuffers buffers
-                        && buffers.areScarce()) {
-                    onBacklog.run();
-                }
-            });
+            RequestDiscarder.discard(http2);
             lastAnswers = LastAnswers.of(http2, bytes -> owe(-bytes));
         }
     }
@@ -212,14 +205,45 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
         return areEnough(underWay - ofStreams);
     }
 
-    /** Bytes of incomplete requests; negative when a request is complete or cancelled. */
-    void arrived(long bytes) {
-        arrivedBytes += bytes;
-        capacity.arrived(bytes);
+    /** The same for the operations of all its calls. */
+    boolean isReadingEnough() {
+        return areEnough(underWay);
     }
 
-    long arrivedBytes() {
+    /** Call while a stream starts. The watcher runs when a part of a request arrives in that stream, or in a unary call beside it. */
+    public void watchArrivals(Runnable watcher) {
+        arrivalWatchers.put(startingStream(), watcher);
+    }
+
+    public void stopWatchingArrivals(Runnable watcher) {
+        arrivalWatchers.values().remove(watcher);
+    }
+
+    /** A part of a request has arrived in this stream. */
+    void arrived(int stream, long bytes) {
+        arrivedBytes += bytes;
+        capacity.arrived(bytes);
+        if (!arrivalWatchers.isEmpty()) {
+            Runnable own = arrivalWatchers.get(stream);
+            (own == null ? arrivalWatchers.values().iterator().next() : own).run();
+        }
+    }
+
+    /** A request of this size is complete, or cancelled. */
+    void completed(long bytes) {
+        arrivedBytes -= bytes;
+        capacity.arrived(-bytes);
+        progress++;
+    }
+
+    /** Of incomplete requests. */
+    public long arrivedBytes() {
         return arrivedBytes;
+    }
+
+    /** Grows whenever a request of the client is complete, or an operation of it begins. */
+    long progress() {
+        return progress;
     }
 
     /** Bytes of answers that wait for the client; negative when it has read them. */
@@ -236,6 +260,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     /** An operation starts, whose answer will take memory; {@link #ended} follows. */
     public void began(boolean ofStream) {
         underWay++;
+        progress++;
         ofStreams += ofStream ? 1 : 0;
         madeUnaryCall |= !ofStream;
         if (isCrowded()) {

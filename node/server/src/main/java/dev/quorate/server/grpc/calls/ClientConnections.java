@@ -5,6 +5,7 @@ import dev.quorate.core.runtime.ClientTurns;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.system.LogRateLimits;
+import dev.quorate.server.system.SocketBuffers;
 import dev.quorate.server.system.SystemClock;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -16,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connections of clients. Closes a connection whose client reads nothing for {@link #PATIENCE} while answers wait for it, because other clients
- * need that memory; also one whose requests pile up while direct memory is nearly used up. Confined to the event loop.
+ * need that memory; {@link RequestBudget} does the same for requests. Confined to the event loop.
  */
 public final class ClientConnections extends ServerTransportFilter {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
@@ -41,6 +43,9 @@ public final class ClientConnections extends ServerTransportFilter {
 
     private static final int ACCEPTS_PER_PASS = 16;
 
+    /** The kernel would otherwise take megabytes of answers for each frozen client, which no limit of the node counts. */
+    private static final long UNSENT_IN_KERNEL_BYTES = 128 << 10;
+
     private static final Attributes.Key<ClientConnection> CONNECTION = Attributes.Key.create("quorate-connection");
 
     /** The two ends of a connection, by which its gRPC and Netty objects are matched. */
@@ -50,6 +55,7 @@ public final class ClientConnections extends ServerTransportFilter {
     private final Capacity capacity;
     private final ClientTurns turns;
     private final EventLoop loop;
+    private final RequestBudget requests;
     private final ClientConnection withoutSocket;
     private final Metrics.Counter disconnected;
     private final Metrics.Counter refused;
@@ -57,7 +63,9 @@ public final class ClientConnections extends ServerTransportFilter {
     private final LogRateLimits troubles = new LogRateLimits(new SystemClock());
     private boolean looking;
 
-    public ClientConnections(Capacity capacity, ClientTurns turns, EventLoop loop, Metrics metrics) {
+    public ClientConnections(
+            Capacity capacity, ClientTurns turns, SocketBuffers buffers, EventLoop loop, Metrics metrics) {
+        this.requests = new RequestBudget(buffers, loop, metrics);
         this.capacity = capacity;
         this.turns = turns;
         this.loop = loop;
@@ -119,9 +127,17 @@ public final class ClientConnections extends ServerTransportFilter {
     private void accepted(Channel channel, int mostCalls) {
         Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
         ClientConnection connection = new ClientConnection(capacity, turns.newQueue(), channel, mostCalls);
-
+        ReadValve valve = new ReadValve(channel, connection, requests, why -> disconnect(connection, why));
+        channel.pipeline().addFirst(valve);
+        if (channel instanceof EpollSocketChannel epoll) {
+            epoll.config().setTcpNotSentLowAt(UNSENT_IN_KERNEL_BYTES);
+        }
         open.put(ends, connection);
-        var unused = channel.closeFuture().addListener(closed -> open.remove(ends, connection));
+        requests.add(valve);
+        var unused = channel.closeFuture().addListener(closed -> {
+            open.remove(ends, connection);
+            requests.remove(valve);
+        });
         if (!looking) {
             looking = true;
             loop.after(INTERVAL, this::look);
@@ -135,9 +151,7 @@ public final class ClientConnections extends ServerTransportFilter {
         if (connection == null) {
             return transport;
         }
-        connection.established(() -> disconnect(
-                connection,
-                "its requests arrive faster than the node reads them, and direct memory is nearly used up"));
+        connection.established();
         return transport.toBuilder().set(CONNECTION, connection).build();
     }
 
@@ -166,6 +180,7 @@ public final class ClientConnections extends ServerTransportFilter {
         if (looking) {
             loop.after(INTERVAL, this::look);
         }
+        requests.watch();
         for (ClientConnection connection : new ArrayList<>(open.values())) {
             if (connection.look() >= PATIENCE.toSeconds() / INTERVAL.toSeconds()) {
                 disconnect(

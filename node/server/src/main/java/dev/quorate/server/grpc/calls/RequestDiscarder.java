@@ -12,7 +12,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowControlle
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.IntConsumer;
 
 /**
  * Reads the rest of requests that were answered before they were complete, for example refused ones. gRPC drops this data without returning it to the flow
@@ -22,20 +21,17 @@ import java.util.function.IntConsumer;
 final class RequestDiscarder extends Http2FrameListenerDecorator {
     private final Http2Connection connection;
     private final Http2LocalFlowController window;
-    private final IntConsumer unreadBytes;
     private final Set<Http2Stream> answered = new HashSet<>();
 
-    private RequestDiscarder(Http2ConnectionHandler handler, Http2FrameListener grpc, IntConsumer unreadBytes) {
+    private RequestDiscarder(Http2ConnectionHandler handler, Http2FrameListener grpc) {
         super(grpc);
-        this.unreadBytes = unreadBytes;
         this.connection = handler.connection();
         this.window = handler.decoder().flowController();
     }
 
-    /** @param unreadBytes receives, after each frame of data, how much of its stream waits in gRPC */
-    static void discard(Http2ConnectionHandler handler, IntConsumer unreadBytes) {
+    static void discard(Http2ConnectionHandler handler) {
         RequestDiscarder unread =
-                new RequestDiscarder(handler, handler.decoder().frameListener(), unreadBytes);
+                new RequestDiscarder(handler, handler.decoder().frameListener());
         handler.decoder().frameListener(unread);
         handler.connection().addListener(new Http2ConnectionAdapter() {
             @Override
@@ -65,7 +61,6 @@ final class RequestDiscarder extends Http2FrameListenerDecorator {
             take(stream);
             return 0;
         }
-        unreadBytes.accept(window.unconsumedBytes(stream));
         return taken;
     }
 

@@ -196,7 +196,7 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         limit(receivedBytes);
         if (client != null && admission != null && !closed && !over) {
             arrivedBytes += bytes;
-            client.arrived(bytes);
+            client.arrived(stream, bytes);
             admission.admits(Admission.Stage.PART, this, client);
         }
     }
@@ -221,7 +221,7 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** The service has the message, and counts it. */
     void complete() {
         if (client != null && arrivedBytes > 0) {
-            client.arrived(-arrivedBytes);
+            client.completed(arrivedBytes);
             arrivedBytes = 0;
         }
     }

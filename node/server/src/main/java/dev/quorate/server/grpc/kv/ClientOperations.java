@@ -18,6 +18,7 @@ import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.WaitingRead;
 import dev.quorate.server.access.Denial;
 import dev.quorate.server.grpc.CallAdvice;
 import dev.quorate.server.grpc.ServerContext;
@@ -30,7 +31,7 @@ import dev.quorate.server.grpc.monitoring.SlowRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes clients' operations of all kinds of calls to core: with rights, admission, latency, and a status for each failure. */
@@ -45,6 +46,10 @@ public final class ClientOperations {
         default void refused(Status status) {
             failed(status);
         }
+    }
+
+    private interface Operation<A> {
+        CompletionStage<Result<A>> start(@Nullable Duration timeout);
     }
 
     private enum OperationKind {
@@ -65,7 +70,11 @@ public final class ClientOperations {
         }
 
         boolean writes() {
-            return this != GET && this != TOUCH && this != QUERY && !isPage();
+            return !isGet() && this != QUERY && !isPage();
+        }
+
+        boolean isGet() {
+            return this == GET || this == TOUCH;
         }
 
         CallAdvice.Effect effect() {
@@ -107,6 +116,7 @@ public final class ClientOperations {
     private final Metrics.Counter unavailable;
     private final Metrics.Counter overloaded;
     private final Metrics.Counter sentAway;
+    private final Metrics.Counter readsWaited;
 
     public ClientOperations(
             ServerContext context, NodeCore core, Admission admission, HotKeys hotKeys, SlowRequests slowRequests) {
@@ -129,6 +139,7 @@ public final class ClientOperations {
                 metrics.counter("client_unavailable_total", "Operations failed: too few replicas answered in time");
         this.sentAway = metrics.counter(
                 "client_redirects_total", "Operations of earlier SDKs and stubs refused: the node limps");
+        this.readsWaited = metrics.counter("client_reads_waited_total", "Times that a read had to wait for memory");
         this.overloaded = Admission.overloaded(metrics);
     }
 
@@ -160,7 +171,7 @@ public final class ClientOperations {
                     get.touch() == null ? OperationKind.GET : OperationKind.TOUCH,
                     get.bucket(),
                     get.key(),
-                    () -> router.get(get, timeout, call.connection()::owedBytes),
+                    left -> router.get(get, left, call.connection()::owedBytes),
                     timeout,
                     requestBytes,
                     recipient);
@@ -182,7 +193,7 @@ public final class ClientOperations {
                     OperationKind.of(write),
                     write.bucket(),
                     write.key(),
-                    () -> router.write(write, timeout),
+                    left -> router.write(write, left),
                     timeout,
                     requestBytes,
                     recipient);
@@ -203,7 +214,7 @@ public final class ClientOperations {
                     OperationKind.QUERY,
                     query.bucket(),
                     query.prefix(),
-                    () -> router.query(query, timeout),
+                    left -> router.query(query, left),
                     timeout,
                     requestBytes,
                     recipient);
@@ -224,7 +235,7 @@ public final class ClientOperations {
                     OperationKind.SCAN,
                     scan.bucket() == null ? "" : scan.bucket(),
                     null,
-                    () -> router.scan(scan, timeout),
+                    left -> router.scan(scan, left),
                     timeout,
                     requestBytes,
                     recipient);
@@ -245,7 +256,7 @@ public final class ClientOperations {
                     OperationKind.CHANGES,
                     changes.bucket(),
                     null,
-                    () -> router.changes(changes, timeout),
+                    left -> router.changes(changes, left),
                     timeout,
                     requestBytes,
                     recipient);
@@ -356,7 +367,7 @@ public final class ClientOperations {
             OperationKind kind,
             String bucket,
             @Nullable Bytes key,
-            Supplier<CompletionStage<Result<A>>> operation,
+            Operation<A> operation,
             @Nullable Duration timeout,
             long requestBytes,
             Recipient<A> recipient) {
@@ -371,6 +382,12 @@ public final class ClientOperations {
             hotKeys.note(bucket, key, kind.writes());
         }
         ClientConnection from = call.connection();
+        long startNanos = context.clock().nanos();
+        if (kind.isGet() && admission.lacksMemory(from)) {
+            new DeferredRead<>(call, kind, bucket, key, operation, timeout, requestBytes, recipient, startNanos)
+                    .await(0);
+            return;
+        }
         Failure refused = admission.objectionTo(from);
         if (refused != null) {
             refuse(refused, recipient);
@@ -382,11 +399,10 @@ public final class ClientOperations {
             from.queue().began();
         }
         context.capacity().hold(requestBytes);
-        long startNanos = context.clock().nanos();
         CompletionStage<Result<A>> stage;
         long heldBefore = context.capacity().heldBytes();
         try {
-            stage = operation.get();
+            stage = operation.start(timeout);
         } catch (RuntimeException thrown) {
             ended(call, kind, startNanos, requestBytes, null);
             failures.increment();
@@ -406,6 +422,20 @@ public final class ClientOperations {
                         && failed.failure().valueBytes() > 0) {
                     // Else a client whose reads are all refused for their size would never be slowed down.
                     from.answered(failed.failure().valueBytes());
+                    if (kind.isGet() && isOverload(failed.failure())) {
+                        new DeferredRead<>(
+                                        call,
+                                        kind,
+                                        bucket,
+                                        key,
+                                        operation,
+                                        timeout,
+                                        requestBytes,
+                                        recipient,
+                                        startNanos)
+                                .await(failed.failure().valueBytes());
+                        return;
+                    }
                 }
                 if (slowRequests.isSlow(nanos) && key != null && result != null) {
                     slowRequests.log(kind.logName, bucket, key, nanos, result, call.traceparent());
@@ -416,6 +446,90 @@ public final class ClientOperations {
                 recipient.failed(context.defects().report(kind.logName, defect));
             }
         });
+    }
+
+    /** A get that waits for memory, since its client could not know the size of the value. It is the recipient of its own further starts. */
+    private final class DeferredRead<A> implements WaitingRead.Read, Recipient<A> {
+        private final CallContext call;
+        private final Consumer<@Nullable Duration> again;
+        private final @Nullable Duration timeout;
+        private final long requestBytes;
+        private final Recipient<A> recipient;
+        private final long startedNanos;
+        private long valueBytes;
+
+        DeferredRead(
+                CallContext call,
+                OperationKind kind,
+                String bucket,
+                @Nullable Bytes key,
+                Operation<A> operation,
+                @Nullable Duration timeout,
+                long requestBytes,
+                Recipient<A> recipient,
+                long startedNanos) {
+            DeferredRead<A> earlier = recipient instanceof DeferredRead<A> read ? read : null;
+            this.call = call;
+            this.again = left -> run(call, kind, bucket, key, operation, left, requestBytes, this);
+            this.requestBytes = requestBytes;
+            this.timeout = earlier == null ? timeout : earlier.timeout;
+            this.recipient = earlier == null ? recipient : earlier.recipient;
+            this.startedNanos = earlier == null ? startedNanos : earlier.startedNanos;
+        }
+
+        /** @param bytes of the value; 0 if it was not read */
+        void await(long bytes) {
+            valueBytes = bytes;
+            readsWaited.increment();
+            WaitingRead.enter(call.connection().queue(), context.clock(), this, requestBytes);
+        }
+
+        @Override
+        public String user() {
+            return call.userName();
+        }
+
+        @Override
+        public long startedNanos() {
+            return startedNanos;
+        }
+
+        @Override
+        public @Nullable Duration timeout() {
+            return timeout;
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return admission.hasRoomForRead(call.connection(), valueBytes);
+        }
+
+        @Override
+        public void startAgain(@Nullable Duration left) {
+            again.accept(left);
+        }
+
+        @Override
+        public void refuse() {
+            Failure failure = admission.refuse(call.connection());
+            ClientOperations.this.refuse(
+                    valueBytes == 0 ? failure : failure.with(Failure.VALUE_BYTES, valueBytes), recipient);
+        }
+
+        @Override
+        public void answered(A answer) {
+            recipient.answered(answer);
+        }
+
+        @Override
+        public void failed(Status status) {
+            recipient.failed(status);
+        }
+
+        @Override
+        public void refused(Status status) {
+            recipient.refused(status);
+        }
     }
 
     private <A> void tell(

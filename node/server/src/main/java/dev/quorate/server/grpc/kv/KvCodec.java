@@ -134,8 +134,9 @@ public final class KvCodec {
         return switch (type) {
             case SIBLINGS -> hasContext && !write.ifAbsent() && !write.ifCurrent();
             case LATEST, SET -> hasContext || write.value() != null;
-            case LINEARIZABLE -> hasContext || write.ifAbsent();
-            case COUNTER -> false;
+            // The owners of a linearizable key cannot tell a repetition that finds another version, or none, from one
+            // whose first attempt was applied.
+            case LINEARIZABLE, COUNTER -> false;
         };
     }
 

@@ -19,6 +19,10 @@ final class OutcomeBatch extends WireMessage {
     int share = OwnerOrder.FULL_SHARE;
 
     boolean pong;
+
+    /** Sent only with a pong. */
+    boolean backlog;
+
     long timeMillis;
     long leadMillis;
 
@@ -36,5 +40,8 @@ final class OutcomeBatch extends WireMessage {
         out.bool(PipelineResponse.PONG_FIELD_NUMBER, pong);
         out.int64(PipelineResponse.TIME_MILLIS_FIELD_NUMBER, timeMillis);
         out.int64(PipelineResponse.LEAD_MILLIS_FIELD_NUMBER, leadMillis);
+        if (pong) {
+            out.optionalUint32(PipelineResponse.BACKLOG_FIELD_NUMBER, backlog ? 1 : 0);
+        }
     }
 }

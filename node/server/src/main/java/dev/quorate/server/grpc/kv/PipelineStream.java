@@ -45,6 +45,9 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     /** With more outcomes than this waiting for the client, the node starts none of its operations. */
     private static final long UNTAKEN_BYTES = 4 << 20;
 
+    /** SDKs take a node that is quiet for twice as long for stalled. */
+    private static final long LONGEST_QUIET_NANOS = 10_000_000;
+
     private static final Status SENT_AWAY = StatusMapping.sentAway();
 
     /** A message with operations that have not started. */
@@ -92,6 +95,10 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     /** Whether a limping node sends this client to other owners. A stream with a deadline is one batch, as those of kvctl are, and cannot follow. */
     private boolean redirectable;
 
+    private final Runnable onArrival = this::partArrived;
+    private boolean signOfLifeDue;
+    private long sentAtNanos;
+
     private boolean newsDue;
     private boolean pingOpen;
     private boolean pongDue;
@@ -124,6 +131,10 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         OutcomeBatch first = operations.emptyBatch();
         first.greeting = greeting;
         observer.onNext(first);
+        sentAtNanos = context.clock().nanos();
+        if (call.routesByShare()) {
+            call.connection().watchArrivals(onArrival);
+        }
         mayReceive = true;
         receive();
     }
@@ -137,6 +148,14 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     void shareChanged() {
         if (call.routesByShare()) {
             sendNews();
+        }
+    }
+
+    /** The client's pings wait behind its own request, so on a slow line nothing else would show it that the node is alive. */
+    private void partArrived() {
+        if (!signOfLifeDue && context.clock().nanos() - sentAtNanos >= LONGEST_QUIET_NANOS) {
+            signOfLifeDue = true;
+            scheduleDrain();
         }
     }
 
@@ -375,6 +394,8 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
 
     /** Sends outcomes while the client reads them, and continues when it reads more. */
     private void drain() {
+        newsDue |= signOfLifeDue && call.connection().arrivedBytes() > 0;
+        signOfLifeDue = false;
         while (!closed && (newsDue || pongDue || !outcomes.isEmpty()) && observer.isReady()) {
             OutcomeBatch message = operations.emptyBatch();
             message.epoch = epoch.getAsLong();
@@ -389,6 +410,8 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
                 open--;
             }
             keep(-bytes);
+            message.backlog = queue.waitingBytes() > 0 || !outcomes.isEmpty();
+            sentAtNanos = context.clock().nanos();
             observer.onNext(message);
         }
         goOn();
@@ -421,6 +444,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         messages.forEach(message -> queue.hold(-message.heldBytes()));
         messages.clear();
         queue.remove(this);
+        call.connection().stopWatchingArrivals(onArrival);
         ended.accept(this);
     }
 

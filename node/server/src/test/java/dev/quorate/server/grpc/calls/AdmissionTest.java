@@ -23,6 +23,7 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.server.system.SocketBuffers;
 import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -71,7 +72,12 @@ class AdmissionTest {
     void start() throws Exception {
         Admission admission = new Admission(
                 capacity,
-                new ClientConnections(capacity, TestCalls.turns(time, time, capacity, metrics), time, metrics),
+                new ClientConnections(
+                        capacity,
+                        TestCalls.turns(time, time, capacity, metrics),
+                        new SocketBuffers(none -> {}),
+                        time,
+                        metrics),
                 metrics);
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)

@@ -23,6 +23,7 @@ import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.system.SocketBuffers;
 import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -73,7 +74,11 @@ class ClientConnectionsTest {
         Capacity capacity = new Capacity(10_000, BUDGET_BYTES, metrics);
         // No time passes for the calls, which would else be refused when they have waited for a second.
         connections = new ClientConnections(
-                capacity, TestCalls.turns(new ManualTime(), loop, capacity, metrics), time, metrics);
+                capacity,
+                TestCalls.turns(new ManualTime(), loop, capacity, metrics),
+                new SocketBuffers(none -> {}),
+                time,
+                metrics);
         Admission admission = new Admission(capacity, connections, metrics);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(loop.group())

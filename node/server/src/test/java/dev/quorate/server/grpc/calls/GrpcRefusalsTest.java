@@ -16,6 +16,7 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.system.SocketBuffers;
 import dev.quorate.server.system.SystemClock;
 import dev.quorate.testing.Patience;
 import io.grpc.CallOptions;
@@ -61,7 +62,11 @@ class GrpcRefusalsTest {
     void start() throws IOException {
         Capacity capacity = new Capacity(1000, 64 << 20, metrics);
         ClientConnections connections = new ClientConnections(
-                capacity, TestCalls.turns(new SystemClock(), loop, capacity, metrics), loop, metrics);
+                capacity,
+                TestCalls.turns(new SystemClock(), loop, capacity, metrics),
+                new SocketBuffers(none -> {}),
+                loop,
+                metrics);
         Admission admission = new Admission(capacity, connections, metrics);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

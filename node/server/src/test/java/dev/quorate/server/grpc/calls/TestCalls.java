@@ -40,6 +40,14 @@ public final class TestCalls {
                 new ClientConnection(capacity, turns.newQueue(), null, 1024), admin(), false, null, true, true);
     }
 
+    /** A part of a request arrives in the call, or with {@code completes} its last part. */
+    public static void arrives(CallContext call, int bytes, boolean completes) {
+        call.connection().arrived(0, bytes);
+        if (completes) {
+            call.connection().completed(call.connection().arrivedBytes());
+        }
+    }
+
     /** Takes the place of the check of rights, and makes every caller an admin. */
     public static ServerInterceptor asAdmin() {
         Credential admin = admin();

@@ -13,6 +13,7 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TestContext;
+import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.calls.TestCalls;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
@@ -38,6 +39,7 @@ class PipelineStreamTest {
     private final NettyEventLoop loop = new NettyEventLoop("test", defects::add);
     private final Capacity capacity = new Capacity(100_000, 64 << 20, metrics);
     private final Client client = new Client();
+    private CallContext call;
     private PipelineStream stream;
 
     @BeforeEach
@@ -45,14 +47,9 @@ class PipelineStreamTest {
         ServerContext context = TestContext.of(loop, time, capacity, metrics);
         ClientTurns turns = TestCalls.turns(time, time, capacity, metrics);
         ManualStorage storage = new ManualStorage();
+        call = TestCalls.stream(capacity, turns);
         stream = new PipelineStream(
-                client,
-                TestCalls.stream(capacity, turns),
-                TestOperations.of(context, turns, storage),
-                context,
-                4096,
-                () -> 1,
-                ended -> {});
+                client, call, TestOperations.of(context, turns, storage), context, 4096, () -> 1, ended -> {});
         var unused = storage.holdSyncs();
         onLoop(() -> stream.open(PipelineResponse.Greeting.getDefaultInstance()));
     }
@@ -71,8 +68,77 @@ class PipelineStreamTest {
 
         onLoop(() -> stream.onNext(StreamClient.sent(PipelineRequest.getDefaultInstance())));
 
-        assertThat(client.messages).filteredOn(PipelineResponse::getPong).hasSize(1);
+        assertThat(client.messages)
+                .filteredOn(PipelineResponse::getPong)
+                .singleElement()
+                .matches(PipelineResponse::getBacklog);
         assertThat(outcomes()).isEmpty();
+    }
+
+    @Test
+    void operationsThatHaveStartedAreNoBacklog() throws Exception {
+        PipelineRequest one = PipelineRequest.newBuilder()
+                .addOperations(puts(10).getOperations(0))
+                .build();
+        onLoop(() -> stream.onNext(StreamClient.sent(one)));
+
+        onLoop(() -> stream.onNext(StreamClient.sent(PipelineRequest.getDefaultInstance())));
+
+        assertThat(outcomes()).isEmpty();
+        assertThat(client.messages)
+                .filteredOn(PipelineResponse::hasBacklog)
+                .singleElement()
+                .matches(pong -> pong.getPong() && !pong.getBacklog());
+    }
+
+    @Test
+    void aLongRequestGetsASignOfLifeEveryTenMillisecondsButAWholeOneNone() throws Exception {
+        for (int part = 0; part < 7; part++) {
+            onLoop(() -> {
+                time.pass(Duration.ofMillis(5));
+                TestCalls.arrives(call, 16_000, false);
+            });
+        }
+        onLoop(() -> {
+            time.pass(Duration.ofSeconds(1));
+            TestCalls.arrives(call, 100, true);
+        });
+
+        assertThat(client.messages.subList(1, client.messages.size()))
+                .hasSize(3)
+                .allMatch(sign -> !sign.getPong() && sign.getTimeMillis() > 0);
+    }
+
+    @Test
+    void aReadWaitsForMemoryAndIsRefusedOnlyAfterHalfOfItsTimeout() throws Exception {
+        onLoop(() -> capacity.hold(64 << 20));
+        onLoop(() -> stream.onNext(StreamClient.sent(get(1))));
+        onLoop(() -> time.pass(Duration.ofMillis(90)));
+        assertThat(outcomes()).isEmpty();
+
+        onLoop(() -> time.pass(Duration.ofMillis(40)));
+        assertThat(outcomes())
+                .singleElement()
+                .matches(outcome -> outcome.getError().getCode() == io.grpc.Status.Code.RESOURCE_EXHAUSTED.value());
+
+        onLoop(() -> stream.onNext(StreamClient.sent(get(2))));
+        onLoop(() -> time.pass(Duration.ofMillis(30)));
+        onLoop(() -> capacity.hold(-64 << 20));
+        onLoop(() -> time.pass(Duration.ofMillis(30)));
+        assertThat(outcomes()).hasSize(2).last().matches(PipelineResponse.Outcome::hasGet);
+        assertThat(metrics.value("client_reads_waited_total")).isEqualTo(2);
+        assertThat(metrics.value("client_overloaded_total")).isOne();
+        assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    /** It has a timeout of 200 ms. */
+    private static PipelineRequest get(int id) {
+        PipelineRequest.Builder request = PipelineRequest.newBuilder();
+        PipelineRequest.Operation.Builder operation =
+                request.addOperationsBuilder().setId(id);
+        operation.getGetBuilder().setKey(ByteString.copyFromUtf8("absent"));
+        operation.getTimeoutBuilder().setNanos(200_000_000);
+        return request.build();
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.quorate.server.grpc.calls.Admission;
 import dev.quorate.server.grpc.calls.ClientConnections;
 import dev.quorate.server.grpc.monitoring.HotKeys;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
+import dev.quorate.server.system.SocketBuffers;
 import dev.quorate.server.system.SystemClock;
 import java.time.Duration;
 
@@ -29,7 +30,8 @@ final class TestOperations {
         NodeCore core =
                 new NodeCore(SingleNode.CONFIG, SingleNode.ports(new SystemClock(), loop, storage, metrics, capacity));
         assertThat(core.start().toCompletableFuture()).isCompleted();
-        ClientConnections connections = new ClientConnections(capacity, turns, loop, metrics);
+        ClientConnections connections =
+                new ClientConnections(capacity, turns, new SocketBuffers(none -> {}), loop, metrics);
         Admission admission = new Admission(capacity, connections, metrics);
         return new ClientOperations(
                 context,
