@@ -41,6 +41,21 @@ final class AttemptExchange extends Exchange {
     }
 
     @Override
+    protected int size() {
+        return call.requestBytes();
+    }
+
+    @Override
+    protected boolean isUrgent() {
+        return call.demand == TypeDemand.LEASE;
+    }
+
+    @Override
+    protected long startNanos() {
+        return call.startNanos;
+    }
+
+    @Override
     protected long deadlineNanos() {
         return call.deadlineNanos;
     }

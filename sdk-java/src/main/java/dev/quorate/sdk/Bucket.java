@@ -507,7 +507,7 @@ public final class Bucket<T> {
         }
         try {
             SetCall<T> call = new SetCall<>(engine, shape, key.clone(), add, remove, options, calls.startNanos(wait));
-            engine.submit(call, key.length + call.itemBytes(), wait);
+            engine.submit(call, call.requestBytes(), wait);
             return call.result;
         } catch (QuorateException cannotBeSent) {
             return CompletableFuture.failedFuture(cannotBeSent);

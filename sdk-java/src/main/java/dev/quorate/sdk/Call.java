@@ -140,6 +140,11 @@ abstract class Call<A> implements Runnable {
     /** The message of an attempt that is leaving. */
     protected abstract MessageLite request();
 
+    /** Of the key and what is written. It never changes. */
+    int requestBytes() {
+        return keyBytes.length;
+    }
+
     /** As of the last {@link #locate}. */
     CallKind callKind() {
         return switch (kind()) {
@@ -195,7 +200,11 @@ abstract class Call<A> implements Runnable {
             options.clearWindow();
             return;
         }
-        AttemptWindows.Window window = attempts.nextWindow(nodeMillis, connection.backlogMillis());
+        long transferMillis = AttemptWindows.transferMillis(
+                leaving.messageBytes(),
+                engine.requestBytes(),
+                engine.cluster().nodes().count());
+        AttemptWindows.Window window = attempts.nextWindow(nodeMillis, connection.delayMillis() + transferMillis);
         options.getWindowBuilder().setAfterMillis(window.afterMillis()).setUntilMillis(window.untilMillis());
     }
 

@@ -103,6 +103,16 @@ final class CallDriver implements Driver<Node> {
     }
 
     @Override
+    public boolean isPromptAt(Attempt<Node> attempt, long thenNanos, long nowNanos) {
+        return attempt.node().connection.lag().isPromptAt(exchangeOf(attempt), thenNanos, nowNanos);
+    }
+
+    @Override
+    public double random() {
+        return call.engine.time().random();
+    }
+
+    @Override
     public boolean isOnFormerConnection(Attempt<Node> attempt) {
         return attempt.node().connection.hasReplaced(exchangeOf(attempt));
     }

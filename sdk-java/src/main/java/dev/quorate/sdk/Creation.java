@@ -56,7 +56,7 @@ final class Creation<T> {
     /** The future is the creation's own: the program gets a copy, since the lane is left only by way of this one. */
     CompletableFuture<Versioned<T>> run(boolean waitForAdmission) {
         LaneCall entry = new LaneCall(engine, shape.bucket(), put.keyBytes, put.startNanos, put.deadlineNanos);
-        engine.submit(entry, put.keyBytes.length + put.valueBytes(), waitForAdmission);
+        engine.submit(entry, put.requestBytes(), waitForAdmission);
         return entry.result.thenCompose(
                 lane -> round(1, lane).whenComplete((answer, failure) -> engine.release(entry)));
     }

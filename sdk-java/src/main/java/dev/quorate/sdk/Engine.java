@@ -280,6 +280,11 @@ final class Engine implements Cluster.Listener {
         return cluster;
     }
 
+    /** Of all calls that have not ended. */
+    long requestBytes() {
+        return live.requestBytes();
+    }
+
     void countRetry() {
         retries++;
     }

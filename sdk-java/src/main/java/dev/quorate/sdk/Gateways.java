@@ -136,10 +136,7 @@ final class Gateways {
             return null;
         }
         for (Node gateway : open()) {
-            if (gateway.isConnected()
-                    && gateway.mayServe(call)
-                    && !gateway.seemsUnfit(nowNanos)
-                    && !gateway.connection.isBackedUp()) {
+            if (gateway.isConnected() && gateway.mayServe(call) && !gateway.seemsUnfit(nowNanos)) {
                 return gateway;
             }
         }

@@ -63,7 +63,7 @@ final class KeyCalls<T> {
         } catch (QuorateException cannotBeSent) {
             return CompletableFuture.failedFuture(cannotBeSent);
         }
-        engine.submit(call, key.length + call.valueBytes(), wait);
+        engine.submit(call, call.requestBytes(), wait);
         return call.result;
     }
 

@@ -17,6 +17,7 @@ final class LiveCalls {
     private final ClientLoop loop;
     private final ObjLongConsumer<Call<?>> onTick;
     private final List<Call<?>> calls = new ArrayList<>();
+    private long requestBytes;
     private boolean ticking;
     private long nextTickNanos = TICK_NANOS;
 
@@ -29,10 +30,16 @@ final class LiveCalls {
     void add(Call<?> call) {
         call.liveIndex = calls.size();
         calls.add(call);
+        requestBytes += call.requestBytes();
         keepTicking();
     }
 
+    long requestBytes() {
+        return requestBytes;
+    }
+
     void remove(Call<?> call) {
+        requestBytes -= call.requestBytes();
         Call<?> last = calls.remove(calls.size() - 1);
         if (last != call) {
             calls.set(call.liveIndex, last);

@@ -69,8 +69,13 @@ final class Node implements Target {
     }
 
     @Override
-    public long heardAtNanos() {
-        return connection.lastReceivedNanos();
+    public long roundTripNanos() {
+        return connection.lag().roundTripNanos();
+    }
+
+    @Override
+    public boolean asksForNoKeys() {
+        return connection.share() == 0;
     }
 
     @Override
@@ -122,7 +127,7 @@ final class Node implements Target {
 
     /** Whether it lags or asks for no keys. Only a comparison with other nodes shows whether calls should leave it. */
     boolean seemsUnfit(long nowNanos) {
-        return connection.lag().check(nowNanos) > OwnerOrder.HARMLESS_LAG_NANOS || connection.share() == 0;
+        return connection.lag().check(nowNanos) > OwnerOrder.HARMLESS_LAG_NANOS || asksForNoKeys();
     }
 
     /** The last try to reach it failed; one that is under way may fare no better. */

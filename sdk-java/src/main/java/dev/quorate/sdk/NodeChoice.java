@@ -65,8 +65,7 @@ final class NodeChoice {
             return null;
         }
         Node best = first(call, call.locate(ring) ? Among.OWNERS : Among.MEMBERS, null, false, nowNanos);
-        // Under overload a node with a queue would only make the call wait anew, and work twice.
-        if (best == null || call.triesAt(best) > 0 || best.connection.isBackedUp()) {
+        if (best == null || call.triesAt(best) > 0) {
             return null;
         }
         boolean late = OwnerOrder.isLate(present.connection.lag().check(nowNanos), order.leastLagNanos());

@@ -87,6 +87,10 @@ final class Nodes {
         nodes.values().forEach(node -> node.connection.presentToken());
     }
 
+    int count() {
+        return nodes.size();
+    }
+
     Node at(String address) {
         return nodes.computeIfAbsent(
                 address,

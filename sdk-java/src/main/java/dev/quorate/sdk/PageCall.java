@@ -10,8 +10,6 @@ abstract class PageCall<R> extends Call<R> {
         super(engine, bucket, new byte[0], false, startNanos, deadlineNanos);
         this.request = request;
         attempts.persist();
-        // Twice the attempt timeout: a node works on a page for 200 ms or more, and may wait for a first change.
-        attempts.doublePatience();
     }
 
     @Override

@@ -228,8 +228,9 @@ public final class QuorateClient implements AutoCloseable {
         }
 
         /**
-         * How long one node may keep a call waiting before the client gives that attempt up and asks another, where that is safe; 500 ms. A read or a linearizable
-         * compare-and-set is hedged earlier if its node answers pings late or reports that it limps.
+         * How long a node may send nothing before the client gives its attempts up and asks another, where that is safe; 500 ms. A call that has waited as long at
+         * a node that answers pings at once gets one more attempt. A read or a linearizable compare-and-set is hedged earlier if its node falls quiet or
+         * reports that it limps.
          */
         public Builder attemptTimeout(Duration timeout) {
             Options.checkTimeout(requireNonNull(timeout, "timeout"));

@@ -78,6 +78,11 @@ final class SetCall<T> extends MutationCall<Report> {
     }
 
     @Override
+    int requestBytes() {
+        return keyBytes.length + itemBytes();
+    }
+
+    @Override
     public RequestKind kind() {
         return RequestKind.UPDATE_SET;
     }

@@ -175,6 +175,11 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     }
 
     @Override
+    int requestBytes() {
+        return keyBytes.length + valueBytes();
+    }
+
+    @Override
     public RequestKind kind() {
         return encoded == null ? RequestKind.DELETE : RequestKind.PUT;
     }

@@ -17,6 +17,10 @@ public final class AttemptWindows {
     /** So many attempts that have missed their windows are repeated at once and without budget. */
     private static final int FREE_MISSES = 6;
 
+    private static final int BYTES_PER_MILLI = 1_000;
+    private static final long LONGEST_TRANSFER_MILLIS = 4_000;
+
+    private long openedAtMillis;
     private long afterMillis;
     private long untilMillis;
     private long neededMillis;
@@ -27,17 +31,31 @@ public final class AttemptWindows {
     /** Not the protocol's message, because kvctl has other classes for those than the SDK's jar. */
     public record Window(long afterMillis, long untilMillis) {}
 
-    /** @param nodeMillis the time that the attempt's node would give a write now */
-    public Window next(long nodeMillis, long backlogMillis) {
+    /**
+     * How long a message may take on a line of 8 Mbit/s. The nodes share the line, so a large message may get only its part of it, until the others are through.
+     *
+     * @param clientBytes of the requests of all calls that have not ended
+     */
+    public static long transferMillis(long messageBytes, long clientBytes, int nodes) {
+        long sharedBytes = messageBytes > SendLimit.LEAST_BYTES ? Math.min(clientBytes, messageBytes * nodes) : 0;
+        return Math.min(LONGEST_TRANSFER_MILLIS, Math.max(messageBytes, sharedBytes) / BYTES_PER_MILLI);
+    }
+
+    /**
+     * @param nodeMillis the time that the attempt's node would give a write now
+     * @param delayMillis how long the attempt may take until a healthy node begins it
+     */
+    public Window next(long nodeMillis, long delayMillis) {
+        openedAtMillis = nodeMillis;
         afterMillis = untilMillis;
-        untilMillis = Math.max(nodeMillis + backlogMillis, Math.max(afterMillis, neededMillis)) + lengthMillis;
-        waitMillis = Math.max(backlogMillis, Math.min(afterMillis - nodeMillis, NODE_WAIT_MILLIS))
+        untilMillis = Math.max(nodeMillis + delayMillis, Math.max(afterMillis, neededMillis)) + lengthMillis;
+        waitMillis = Math.max(delayMillis, Math.min(afterMillis - nodeMillis, NODE_WAIT_MILLIS))
                 + lengthMillis
                 - FIRST_LENGTH_MILLIS;
         return new Window(afterMillis, untilMillis);
     }
 
-    /** How long the last attempt may wait at its node for its turn or its window, which is no sign of trouble. */
+    /** How long the last attempt may be on its way, or wait at its node for its turn or its window, which is no sign of trouble. */
     public long waitNanos() {
         return TimeUnit.MILLISECONDS.toNanos(waitMillis);
     }
@@ -45,6 +63,14 @@ public final class AttemptWindows {
     /** By how much the next window would begin later than a node waits for it. */
     public long excessMillis(long nodeMillis) {
         return Math.max(0, untilMillis - nodeMillis - NODE_WAIT_MILLIS);
+    }
+
+    /** The same, so long after the last attempt was sent. A window that lies above a time from a wrong clock is not worth waiting for. */
+    long excessNanos(long sinceSentNanos) {
+        long excessMillis = excessMillis(openedAtMillis + sinceSentNanos / 1_000_000);
+        return excessMillis > LONGEST_TRANSFER_MILLIS + LONGEST_MILLIS
+                ? 0
+                : TimeUnit.MILLISECONDS.toNanos(excessMillis);
     }
 
     /** The last attempt has failed with these details. Returns whether the next one is immediate and free. */

@@ -1,5 +1,6 @@
 package dev.quorate.sdk.attempts;
 
+import dev.quorate.sdk.attempts.Allowances.Once;
 import dev.quorate.sdk.attempts.RetryPolicy.Decision;
 import dev.quorate.sdk.routing.OwnerOrder;
 import java.util.Objects;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * HELD        heard    the node has answered, or is connected anew  send           OPEN
  * OPEN        tick     unsent, and it needs a sign of life by now   hold, ping     HELD
  * HELD, OPEN  tick     unsent, and a better node exists             as for send    HELD, OPEN
- * OPEN        tick     the node is unfit, and a hedge is safe       send a hedge   OPEN
- * OPEN        tick     overdue or stranded, and safe to give up     as for send    HELD, OPEN
+ * OPEN        tick     stuck, and a hedge is safe                   send a hedge   OPEN
+ * OPEN        tick     stuck and overdue, and safe to give up       as for send    HELD, OPEN
  * OPEN        failed   the hedge has failed                                        OPEN
  * OPEN        failed   the hedge is unanswered                                     HEDGE_ONLY
  * HEDGE_ONLY  tick     the hedge is stuck, and a better node exists as for send    HELD, OPEN
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * any         answered, cancelled, expired                          withdraw       DONE
  * </pre>
  *
+ * <p>Lag alone repeats no call, since it may be the client's own queue on a slow line. A sent attempt is stuck only if its connection brings no byte, its node
+ * asks for no keys, or it is overdue at a node that answers pings at once.
+ *
  * @param <N> a node
  */
 public final class Attempts<N extends Target> {
@@ -45,7 +49,7 @@ public final class Attempts<N extends Target> {
     /** For so long, an answer shows that a node is alive, or that it is overloaded. */
     public static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final int MAX_ROUNDS = 8;
+    private static final int MAX_DOUBLINGS = 8;
     private static final int MAX_GATEWAY_RECONNECTS = 2;
 
     /** What the call waits for. */
@@ -68,7 +72,7 @@ public final class Attempts<N extends Target> {
     /**
      * What all calls of a client share.
      *
-     * @param attemptNanos how long an attempt may take before another node is asked
+     * @param attemptNanos the silence after which an attempt is given up, and the time after which it is overdue
      * @param maxAttempts the number of answered attempts that ends a call
      */
     public record Limits(RetryBudget budget, long attemptNanos, int maxAttempts) {}
@@ -77,14 +81,13 @@ public final class Attempts<N extends Target> {
     private final Limits limits;
     private final long deadlineNanos;
     private final AttemptHistory<N> history = new AttemptHistory<>();
+    private final Hedge<N> hedge = new Hedge<>();
+    private final Allowances allowances = new Allowances();
 
     private State state = State.ROUTING;
 
     /** The newest attempt that is no hedge, also after its end. */
     private @Nullable Attempt<N> main;
-
-    /** Null unless one is open. */
-    private @Nullable Attempt<N> hedge;
 
     private @Nullable AttemptWindows windows;
 
@@ -97,27 +100,10 @@ public final class Attempts<N extends Target> {
     /** When the pause ends, or the attempt is overdue. */
     private long dueNanos;
 
-    /** Times that all nodes have been tried in vain. */
-    private int rounds;
-
     private int answers;
     private int gatewayReconnects;
     private boolean persistent;
     private boolean boundToBoot;
-    private boolean hedged;
-
-    /** Whether the main attempt is newer than the last hedge. */
-    private boolean followsHedge;
-
-    /** Whether the main attempt's hedge has found another version, so that only the main attempt can tell the outcome. */
-    private boolean hedgeUnapplied;
-
-    // What a call may do once. A hedge does not count if an owner has redirected it.
-    private boolean hedgeSpent;
-    private boolean redirected;
-    private boolean movedForFree;
-    private boolean reconnected;
-    private boolean requestIdRenewed;
 
     public Attempts(Driver<N> driver, Limits limits, long deadlineNanos) {
         this.driver = driver;
@@ -132,13 +118,8 @@ public final class Attempts<N extends Target> {
         persistent = true;
     }
 
-    public void doublePatience() {
-        rounds = Math.min(MAX_ROUNDS, rounds + 1);
-    }
-
-    /** As patient with nodes as an earlier call for the same purpose had become. */
+    /** Pauses as long between attempts as an earlier call for the same purpose has come to. */
     public void continueFrom(Attempts<N> earlier) {
-        rounds = earlier.rounds;
         answers = earlier.answers;
     }
 
@@ -159,12 +140,12 @@ public final class Attempts<N extends Target> {
 
     /** For a request that is leaving: how many other attempts may have been applied, or still may be. */
     public int othersInDoubt() {
-        return history.possiblyApplied() + (isUnanswered(main) && isUnanswered(hedge) ? 1 : 0);
+        return history.possiblyApplied() + (isUnanswered(main) && isUnanswered(hedge.open()) ? 1 : 0);
     }
 
     /** Whether the outcome would be unknown if the call ended now. */
     public boolean mayHaveBeenApplied() {
-        return history.isUncertain() || (driver.kind().isWrite() && (isUnanswered(main) || isUnanswered(hedge)));
+        return history.isUncertain() || (driver.kind().isWrite() && (isUnanswered(main) || isUnanswered(hedge.open())));
     }
 
     private static boolean isUnanswered(@Nullable Attempt<?> attempt) {
@@ -176,10 +157,9 @@ public final class Attempts<N extends Target> {
     /** Null if no node is left. A broken connection is opened again once, since a NAT gateway may have forgotten that of a healthy node. */
     public @Nullable N chooseNode(long nowNanos) {
         N best = driver.best(null, nowNanos);
-        if (best != null || lostAt == null || reconnected) {
+        if (lostAt == null || !allowances.useIf(best == null, Once.RECONNECT)) {
             return best;
         }
-        reconnected = true;
         history.stopAvoiding(lostAt);
         return driver.best(null, nowNanos);
     }
@@ -194,13 +174,13 @@ public final class Attempts<N extends Target> {
         }
         history.began(node);
         open(node, nowNanos);
+        checkInvariants();
     }
 
     private void open(N node, long nowNanos) {
         Attempt<N> attempt = new Attempt<>(node, false, nowNanos);
         main = attempt;
-        hedgeUnapplied = false;
-        followsHedge = hedged;
+        hedge.mainAttemptBegins();
         // An address that drops packets must not use up a short deadline.
         dueNanos = nowNanos
                 + (attempt.beganConnected
@@ -225,7 +205,7 @@ public final class Attempts<N extends Target> {
     // A quiet node may have frozen, or its connection may be forgotten (limping.md K11). A repetition that is bound
     // to a boot has no other node, and must not slip onto a connection to a later process.
     private boolean needsSignOfLife() {
-        return !boundToBoot && (movedForFree || driver.kind().suffersFromSilence());
+        return !boundToBoot && (!allowances.has(Once.FREE_MOVE) || driver.kind().suffersFromSilence());
     }
 
     /** The node of a held attempt has sent something, or its connection has changed. */
@@ -239,41 +219,42 @@ public final class Attempts<N extends Target> {
             state = State.OPEN;
             driver.send(main);
         }
+        checkInvariants();
     }
 
     /** The attempt is leaving the client. */
     public void sent(Attempt<N> attempt, long nowNanos) {
         attempt.sent = true;
         attempt.sentAtNanos = nowNanos;
+        dueNanos = nowNanos + patienceNanos();
     }
 
     /** For a write of a latest value or a set that is leaving; see {@link AttemptWindows#next}. */
-    public AttemptWindows.Window nextWindow(long nodeMillis, long backlogMillis) {
+    public AttemptWindows.Window nextWindow(long nodeMillis, long delayMillis) {
         windows = windows == null ? new AttemptWindows() : windows;
-        return windows.next(nodeMillis, backlogMillis);
+        return windows.next(nodeMillis, delayMillis);
     }
 
     private void sendHedge(N node, long nowNanos) {
         driver.retried();
         history.hedged(node);
-        hedged = true;
-        hedgeSpent = true;
-        followsHedge = false;
         dueNanos = nowNanos + patienceNanos();
         Attempt<N> attempt = new Attempt<>(node, true, nowNanos);
-        hedge = attempt;
+        hedge.sent(attempt);
         driver.send(attempt);
     }
 
     /** The node has turned out to be wrong for this call, so the attempts that are still unsent leave it. */
     public void ruledOut(N node) {
-        if (hedge != null && hedge.node == node && !hedge.sent) {
-            withdraw(hedge, false);
+        Attempt<N> second = hedge.open();
+        if (second != null && second.node == node && !second.sent) {
+            withdraw(second, false);
         }
         if (main != null && main.open && main.node == node && !main.sent) {
             withdraw(main, false);
             dispatch();
         }
+        checkInvariants();
     }
 
     private void dispatch() {
@@ -281,8 +262,9 @@ public final class Attempts<N extends Target> {
         driver.dispatch();
     }
 
+    /** A node works on a page for 200 ms or more, and may wait for a first change. */
     private long patienceNanos() {
-        return limits.attemptNanos << rounds;
+        return driver.kind() == CallKind.LONG_READ ? 2 * limits.attemptNanos : limits.attemptNanos;
     }
 
     // ---- Ending ----
@@ -300,13 +282,14 @@ public final class Attempts<N extends Target> {
     public void cancelled() {
         state = State.DONE;
         withdraw(main, false);
-        withdraw(hedge, false);
+        withdraw(hedge.open(), false);
+        checkInvariants();
     }
 
     /** As {@link #cancelled}, at the deadline: the open attempts are reported as failed. */
     public void expired(long nowNanos) {
         reportIfOpen(main, nowNanos);
-        reportIfOpen(hedge, nowNanos);
+        reportIfOpen(hedge.open(), nowNanos);
         cancelled();
     }
 
@@ -319,7 +302,9 @@ public final class Attempts<N extends Target> {
     }
 
     private Failure silence(Attempt<N> attempt, String preposition, long nowNanos) {
-        String unsent = state == State.HELD && attempt == main ? "not sent: no answer to a ping" : "no connection";
+        String unsent = state == State.HELD && attempt == main
+                ? "not sent: no answer to a ping"
+                : attempt.node.isBackedUp() ? "not sent: behind earlier calls" : "no connection";
         return attempt.node.failure(
                 Failure.Kind.SILENT,
                 (attempt.sent ? "no answer" : unsent) + " " + preposition + " "
@@ -341,8 +326,8 @@ public final class Attempts<N extends Target> {
     private boolean close(Attempt<N> attempt) {
         boolean wasOpen = attempt.open;
         attempt.open = false;
-        if (attempt == hedge) {
-            hedge = null;
+        if (attempt == hedge.open()) {
+            hedge.closed();
         }
         return wasOpen;
     }
@@ -364,28 +349,35 @@ public final class Attempts<N extends Target> {
         }
         if (attempt.isHedge) {
             hedgeFailed(attempt, failure, nowNanos);
-            return;
+        } else {
+            mainFailed(attempt, failure, nowNanos);
         }
+        checkInvariants();
+    }
+
+    private void mainFailed(Attempt<N> attempt, Failure failure, long nowNanos) {
         if (lostToItsHedge(failure)) {
             driver.attemptFailed(failure, false);
         } else {
             note(attempt, failure);
         }
-        if (isUnanswered(hedge)) {
+        if (isUnanswered(hedge.open())) {
             // The failure may be the hedge's doing: a compare-and-set is refused if its twin was applied.
             state = State.HEDGE_ONLY;
             undecided = failure;
         } else {
-            withdraw(hedge, false);
+            withdraw(hedge.open(), false);
             goOnAfter(attempt, failure, nowNanos);
         }
     }
 
     private void hedgeFailed(Attempt<N> attempt, Failure failure, long nowNanos) {
-        hedgeSpent = !RetryPolicy.isRedirect(failure) || driver.isGateway(attempt.node);
+        if (RetryPolicy.isRedirect(failure) && !driver.isGateway(attempt.node)) {
+            hedge.redirected();
+        }
         boolean possiblyApplied = false;
         if (RetryPolicy.isUnappliedRepetition(failure)) {
-            hedgeUnapplied = true;
+            hedge.unapplied();
             driver.attemptFailed(failure, false);
         } else {
             possiblyApplied = note(attempt, failure);
@@ -399,7 +391,10 @@ public final class Attempts<N extends Target> {
 
     /** A coordinator that has seen the hedge takes the first attempt for a repetition too, and leaves it unapplied in the same way. */
     private boolean lostToItsHedge(Failure failure) {
-        return hedged && !history.isUncertain() && !requestIdRenewed && RetryPolicy.isUnappliedRepetition(failure);
+        return hedge.wasMade()
+                && !history.isUncertain()
+                && allowances.has(Once.NEW_REQUEST_ID)
+                && RetryPolicy.isUnappliedRepetition(failure);
     }
 
     /** Records a failed attempt, and returns whether it may have been applied. */
@@ -426,13 +421,16 @@ public final class Attempts<N extends Target> {
 
     /** No attempt is open any more, and the failure of this one decides what follows. */
     private void goOnAfter(Attempt<N> attempt, Failure failure, long nowNanos) {
-        if (driver.isLinearizable() && !hedged && history.possiblyApplied() == 1 && failure.is("PRECONDITION_FAILED")) {
+        if (driver.isLinearizable()
+                && !hedge.wasMade()
+                && history.possiblyApplied() == 1
+                && failure.is("PRECONDITION_FAILED")) {
             // A node refuses a retry only if it has refused an earlier attempt. Of several, another may have succeeded.
             history.dispelDoubt();
         }
         if (lostToItsHedge(failure)) {
             // Neither attempt was applied. Only a first attempt gets a clear answer to its condition.
-            requestIdRenewed = true;
+            allowances.use(Once.NEW_REQUEST_ID);
             driver.renewRequestId();
             history.forgetRefusals();
             dispatch();
@@ -470,11 +468,10 @@ public final class Attempts<N extends Target> {
     private boolean takesRedirect(Failure failure, long nowNanos) {
         boolean mayMove = !history.isUncertain() || driver.kind().repeatsAnywhere();
         N next = mayMove && RetryPolicy.isRedirect(failure) ? driver.best(null, nowNanos) : null;
+        boolean first = allowances.has(Once.REDIRECT);
         boolean takes = next != null
-                && (driver.isGateway(next)
-                        ? !redirected
-                        : history.attemptsAt(next) == 0 && (!redirected || driver.isOwner(next)));
-        redirected |= takes;
+                && (driver.isGateway(next) ? first : history.attemptsAt(next) == 0 && (first || driver.isOwner(next)));
+        allowances.useIf(takes, Once.REDIRECT);
         return takes;
     }
 
@@ -489,11 +486,22 @@ public final class Attempts<N extends Target> {
                 || nowNanos + delayNanos - deadlineNanos >= 0
                 || (decision.costsBudget() && !paysForRetry(failure, nowNanos))) {
             finish();
-        } else if (delayNanos > 0) {
-            pauseUntil(nowNanos + delayNanos);
+            return;
+        }
+        // At random, so that a refused batch does not return all at once.
+        long spareNanos = (deadlineNanos - nowNanos - delayNanos) / 2;
+        long extraNanos = delayNanos == 0 ? 0 : (long) (driver.random() * Math.min(delayNanos, spareNanos));
+        long pauseNanos = Math.max(delayNanos + extraNanos, Math.min(excessNanos(attempt, nowNanos), spareNanos));
+        if (pauseNanos > 0) {
+            pauseUntil(nowNanos + pauseNanos);
         } else {
             resume();
         }
+    }
+
+    /** A node waits only a second for the next window. After a longer one, an earlier repetition would get a time from the future. */
+    private long excessNanos(Attempt<N> attempt, long nowNanos) {
+        return windows == null || !attempt.sent ? 0 : windows.excessNanos(nowNanos - attempt.sentAtNanos);
     }
 
     private void resume() {
@@ -555,12 +563,8 @@ public final class Attempts<N extends Target> {
      * turn. A target that is quiet or unconnected gets the attempt only after it has answered.
      */
     private boolean takesFreeMove(@Nullable N to, long nowNanos) {
-        boolean takes = !movedForFree
-                && to != null
-                && !to.isOverloaded(nowNanos)
-                && !(to.isConnected() && to.isInTrouble(nowNanos));
-        movedForFree |= takes;
-        return takes;
+        boolean fit = to != null && !to.isOverloaded(nowNanos) && !(to.isConnected() && to.isInTrouble(nowNanos));
+        return allowances.useIf(fit, Once.FREE_MOVE);
     }
 
     private boolean isSilent(Attempt<N> attempt, long nowNanos) {
@@ -589,45 +593,47 @@ public final class Attempts<N extends Target> {
             }
             case ROUTING, RECONNECT, DONE -> {}
         }
+        checkInvariants();
     }
 
-    private void lookAt(Attempt<N> attempt, boolean overdue, long nowNanos) {
+    private void lookAt(Attempt<N> attempt, boolean due, long nowNanos) {
         // Otherwise the watch of a quiet bucket would ping for ever.
-        if (overdue || driver.kind() != CallKind.LONG_READ) {
-            if (hedge != null) {
-                driver.waits(hedge, nowNanos);
-            }
-            if (attempt.open) {
-                driver.waits(attempt, nowNanos);
-            }
+        if (due || driver.kind() != CallKind.LONG_READ) {
+            waitsIfOpen(hedge.open(), nowNanos);
+            waitsIfOpen(attempt, nowNanos);
         }
         // Looking after a connection may end it, and its attempts with it.
         boolean unchanged = attempt == main && (attempt.open || state == State.HEDGE_ONLY);
         if (!unchanged || replacesStuckAttempt(attempt, nowNanos)) {
             return;
         }
-        Attempt<N> second = hedge;
-        if (attempt.open) {
-            boolean acted = leavesUnfitNode(attempt, nowNanos) || repeatsStrandedAttempt(attempt, nowNanos);
-            if (!acted && overdue && !hedgesOverdueRead(attempt, nowNanos)) {
-                giveUpIfSafe(attempt, nowNanos);
-            }
-        } else if (second != null && overdue && (second.node.isInTrouble(nowNanos) || isStranded(second, nowNanos))) {
+        Attempt<N> second = hedge.open();
+        if (attempt.isUnanswered()) {
+            lookAtSent(attempt, due, nowNanos);
+        } else if (attempt.open) {
+            lookAtUnsent(attempt, due, nowNanos);
+        } else if (second != null && due && (second.node.isInTrouble(nowNanos) || isStranded(second, nowNanos))) {
             withdraw(second, true);
             hedgeFailed(second, silence(second, "within", nowNanos), nowNanos);
         }
     }
 
+    private void waitsIfOpen(@Nullable Attempt<N> attempt, long nowNanos) {
+        if (attempt != null && attempt.open) {
+            driver.waits(attempt, nowNanos);
+        }
+    }
+
     /** With five owners, the newest attempt of a hedged call can meet a second unfit node while a majority is fit. */
     private boolean replacesStuckAttempt(Attempt<N> attempt, long nowNanos) {
-        Attempt<N> newest = attempt.open && followsHedge ? attempt : hedge;
+        Attempt<N> newest = attempt.open && hedge.precedesMain() ? attempt : hedge.open();
         // After a final failure of the main attempt, the call only waits to learn its outcome.
         boolean concluded = !attempt.open && undecided != null && !RetryPolicy.mayPass(undecided.publishedReason());
         if (newest == null || concluded || (newest == attempt && !attempt.sent)) {
             return false;
         }
         long waitedNanos = nowNanos - (newest.isHedge ? newest.startNanos : newest.sentAtNanos);
-        N better = waitedNanos >= limits.attemptNanos ? driver.betterThan(newest, nowNanos) : null;
+        N better = waitedNanos >= limits.attemptNanos ? betterThanStalled(newest, nowNanos) : null;
         if (better == null || history.attemptsAt(better) > 0 || !paysForHedge(newest, better, nowNanos)) {
             return false;
         }
@@ -640,29 +646,93 @@ public final class Attempts<N extends Target> {
         return true;
     }
 
-    private boolean leavesUnfitNode(Attempt<N> attempt, long nowNanos) {
-        boolean mayLeave = attempt.sent ? driver.kind().mayBeHedged() && !hedgeSpent : !boundToBoot;
-        N better = mayLeave ? driver.betterThan(attempt, nowNanos) : null;
-        if (better == null) {
-            return false;
+    /** No node has seen the attempt, so it moves for free. */
+    private void lookAtUnsent(Attempt<N> attempt, boolean due, long nowNanos) {
+        if (boundToBoot) {
+            return;
         }
-        if (attempt.sent) {
-            return hedges(attempt, better, nowNanos);
+        N better = driver.betterThan(attempt, nowNanos);
+        // If both nodes are merely busy, the call would only lose its place in the queue.
+        if (better != null && (!better.isBackedUp() || isStalled(attempt, nowNanos))) {
+            withdraw(attempt, false);
+            history.moved(better);
+            open(better, nowNanos);
+        } else if (due && (!attempt.node.isConnected() || attempt.node.isInTrouble(nowNanos))) {
+            N other = otherThan(attempt, nowNanos);
+            if (other != null) {
+                giveUp(attempt, nowNanos);
+                send(other, nowNanos);
+            }
         }
-        withdraw(attempt, false);
-        history.moved(better);
-        open(better, nowNanos);
-        return true;
+    }
+
+    private void lookAtSent(Attempt<N> attempt, boolean due, long nowNanos) {
+        boolean mayHedge = driver.kind().mayBeHedged() && hedge.isAvailable();
+        boolean mayRepeat = due && !mustStay() && isRepeatable(attempt, nowNanos);
+        N other = mayHedge || mayRepeat ? betterThanStalled(attempt, nowNanos) : null;
+        if (mayHedge && other != null && paysForHedge(attempt, other, nowNanos)) {
+            sendHedge(other, nowNanos);
+            return;
+        }
+        if (repeatsStrandedAttempt(attempt, nowNanos) || !mayRepeat) {
+            return;
+        }
+        boolean silent = driver.silenceNanos(attempt, nowNanos) >= limits.attemptNanos;
+        if (other == null) {
+            other = silent ? otherThan(attempt, nowNanos) : secondOpinion(attempt, nowNanos);
+        }
+        if (other == null || !paysForHedge(attempt, other, nowNanos)) {
+            return;
+        }
+        allowances.use(Once.SECOND_OPINION);
+        if (mayHedge && !silent) {
+            sendHedge(other, nowNanos);
+        } else {
+            giveUp(attempt, nowNanos);
+            send(other, nowNanos);
+        }
+    }
+
+    private boolean isStalled(Attempt<N> attempt, long nowNanos) {
+        return driver.silenceNanos(attempt, nowNanos) > OwnerOrder.HARMLESS_LAG_NANOS
+                || attempt.node.asksForNoKeys()
+                || driver.isOnFormerConnection(attempt);
+    }
+
+    /** Null unless the attempt's node has stalled. Under overload, a node with a queue would only make the call wait anew, and work twice. */
+    private @Nullable N betterThanStalled(Attempt<N> attempt, long nowNanos) {
+        N better = isStalled(attempt, nowNanos) ? driver.betterThan(attempt, nowNanos) : null;
+        return better != null && (!better.isBackedUp() || isSilent(attempt, nowNanos)) ? better : null;
+    }
+
+    /** The event loop of the key, or a replica, may hang while the node's stream answers. A prompt pong shows that the line is not the cause. */
+    private @Nullable N secondOpinion(Attempt<N> attempt, long nowNanos) {
+        long overdueNanos = attempt.sentAtNanos
+                + patienceNanos()
+                + Math.max(attempt.node.roundTripNanos(), windows == null ? 0 : windows.waitNanos());
+        // Any other node would forward a linearizable write to the same coordinator.
+        if ((driver.kind().isWrite() && driver.isLinearizable())
+                || !hedge.isAvailable()
+                || !allowances.has(Once.SECOND_OPINION)
+                || nowNanos - overdueNanos < 0
+                || !driver.isPromptAt(attempt, overdueNanos, nowNanos)) {
+            return null;
+        }
+        N other = driver.best(attempt.node, nowNanos);
+        boolean fit =
+                other != null && history.attemptsAt(other) == 0 && !other.isInTrouble(nowNanos) && !other.isBackedUp();
+        return fit ? other : null;
     }
 
     /** This needs no budget, because new connections have a backoff of their own. */
     private boolean repeatsStrandedAttempt(Attempt<N> attempt, long nowNanos) {
         CallKind kind = driver.kind();
+        Attempt<N> second = hedge.open();
         if (!isStranded(attempt, nowNanos)
                 || !kind.mayAbandon()
-                || (hedgeUnapplied && kind != CallKind.LEASE)
-                || (!kind.mayBeHedged() && nowNanos - repeatableFromNanos(attempt) < 0)
-                || (hedge != null && !isSilent(hedge, nowNanos))
+                || (hedge.isUnapplied() && kind != CallKind.LEASE)
+                || !isRepeatable(attempt, nowNanos)
+                || (second != null && !isSilent(second, nowNanos))
                 || attempt.node.isOverloaded(nowNanos)) {
             return false;
         }
@@ -676,65 +746,17 @@ public final class Attempts<N extends Target> {
         return attempt.sent && driver.isOnFormerConnection(attempt) && isSilent(attempt, nowNanos);
     }
 
-    /** A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas. */
-    private boolean hedgesOverdueRead(Attempt<N> attempt, long nowNanos) {
-        if (driver.kind() != CallKind.READ || !attempt.sent || hedgeSpent || !answers(attempt.node, nowNanos)) {
-            return false;
-        }
-        N other = driver.best(attempt.node, nowNanos);
-        return other != null
-                && history.attemptsAt(other) == 0
-                && !other.isInTrouble(nowNanos)
-                && !other.isBackedUp()
-                && hedges(attempt, other, nowNanos);
-    }
-
-    private boolean hedges(Attempt<N> attempt, N better, long nowNanos) {
-        boolean paid = paysForHedge(attempt, better, nowNanos);
-        if (paid) {
-            sendHedge(better, nowNanos);
-        }
-        return paid;
-    }
-
-    private boolean answers(N node, long nowNanos) {
-        return nowNanos - node.heardAtNanos() < limits.attemptNanos;
-    }
-
-    private void giveUpIfSafe(Attempt<N> attempt, long nowNanos) {
-        if (attempt.sent ? mustStay() : boundToBoot) {
-            return;
-        }
-        if (attempt.sent && driver.kind().isWrite() && nowNanos - repeatableFromNanos(attempt) < 0) {
-            dueNanos = repeatableFromNanos(attempt);
-            return;
-        }
-        N other = otherThan(attempt.node, nowNanos);
-        dueNanos = nowNanos + patienceNanos();
-        // If both nodes are merely overloaded, the call would only lose its place in the queue.
-        // A linearizable call would be forwarded back to the node that it has left.
-        if (other == null || (answers(attempt.node, nowNanos) && (other.isBackedUp() || driver.isLinearizable()))) {
-            return;
-        }
-        long untilSilentNanos = SILENT_NANOS - driver.silenceNanos(attempt, nowNanos);
-        if (!attempt.sent || (untilSilentNanos <= 0 && takesFreeMove(other, nowNanos)) || limits.budget.tryRetry()) {
-            giveUp(attempt, nowNanos);
-            send(other, nowNanos);
-        } else if (untilSilentNanos > 0 && !movedForFree) {
-            dueNanos = nowNanos + Math.min(patienceNanos(), untilSilentNanos);
-        }
-    }
-
-    /** A slow first attempt of a write could undo the caller's next one, so the time before it was sent does not count. */
-    private long repeatableFromNanos(Attempt<N> attempt) {
+    /** A repetition of a write cannot be applied before the first attempt's window is over. */
+    private boolean isRepeatable(Attempt<N> attempt, long nowNanos) {
         long waitNanos = windows == null ? 0 : Math.min(windows.waitNanos(), (deadlineNanos - attempt.sentAtNanos) / 3);
-        return attempt.sentAtNanos + limits.attemptNanos + waitNanos;
+        return driver.kind().mayBeHedged() || nowNanos - attempt.sentAtNanos >= limits.attemptNanos + waitNanos;
     }
 
     /** Once a hedge has found another version, other owners could only confirm the write, whereas its own node may still decide it. */
     private boolean mustStay() {
         CallKind kind = driver.kind();
-        return !kind.mayAbandon() || (kind.isWrite() && (hedge != null || (hedgeUnapplied && kind != CallKind.LEASE)));
+        return !kind.mayAbandon()
+                || (kind.isWrite() && (hedge.open() != null || (hedge.isUnapplied() && kind != CallKind.LEASE)));
     }
 
     private void giveUp(Attempt<N> attempt, long nowNanos) {
@@ -748,21 +770,40 @@ public final class Attempts<N extends Target> {
     }
 
     /**
-     * A node worth leaving this one for; null if there is none. When all have been tried, the call goes round again with twice the patience, since a node that
-     * has not answered may be stuck, or merely slower than the patience was long.
+     * A node worth leaving a silent one for; null if there is none. Each further return to a node takes twice as long, since one without pings may be merely
+     * slower than the patience is long.
      */
-    private @Nullable N otherThan(N node, long nowNanos) {
+    private @Nullable N otherThan(Attempt<N> attempt, long nowNanos) {
+        N node = attempt.node;
         N other = driver.best(node, nowNanos);
         if (other == null || other.isInTrouble(nowNanos) || history.attemptsAt(other) > 0) {
             history.avoidNone();
-            doublePatience();
             other = driver.best(node, nowNanos);
         }
         if (other == null || other.isInTrouble(nowNanos)) {
             return null;
         }
-        return other.isConnected() && OwnerOrder.isLate(other.lagNanos(nowNanos), node.lagNanos(nowNanos))
-                ? null
-                : other;
+        int doublings = Math.min(history.attemptsAt(other) - 1, MAX_DOUBLINGS);
+        boolean tooSoon = doublings > 0 && nowNanos - attempt.startNanos < patienceNanos() << doublings;
+        boolean later = other.isConnected() && OwnerOrder.isLate(other.lagNanos(nowNanos), node.lagNanos(nowNanos));
+        return tooSoon || later ? null : other;
+    }
+
+    // ---- Invariants ----
+
+    private void checkInvariants() {
+        boolean mainOpen = main != null && main.open;
+        boolean hedgeOpen = hedge.open() != null;
+        boolean holds = switch (state) {
+            case ROUTING -> !mainOpen;
+            case HELD -> mainOpen && !isUnanswered(main);
+            case OPEN -> mainOpen;
+            case HEDGE_ONLY -> !mainOpen && isUnanswered(hedge.open()) && undecided != null;
+            case RECONNECT, DELAY, DONE -> !mainOpen && !hedgeOpen;
+        };
+        if (!holds) {
+            throw new IllegalStateException("a call is " + state + " with " + (mainOpen ? "an" : "no")
+                    + " open main attempt and " + (hedgeOpen ? "an" : "no") + " open hedge");
+        }
     }
 }

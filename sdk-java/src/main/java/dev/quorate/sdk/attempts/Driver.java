@@ -27,6 +27,9 @@ public interface Driver<N extends Target> extends Route<N> {
     /** Connects to the node if need be, and then calls {@link Attempts#greeted} or {@link Attempts#didNotReturn}. */
     void awaitGreeting(N node);
 
+    /** From 0 up to 1. */
+    double random();
+
     /** Further attempts belong to a new request. */
     void renewRequestId();
 

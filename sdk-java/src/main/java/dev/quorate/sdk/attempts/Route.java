@@ -32,8 +32,11 @@ public interface Route<N extends Target> {
     /** Whether the connection that would carry the call offers pings, and has brought no answer within {@link Attempts#RECENT_NANOS}. */
     boolean isQuiet(N node, long nowNanos);
 
-    /** For how long the attempt's connection has brought nothing, although it owes a message. */
+    /** For how long beyond the round trip the attempt's connection has brought no byte, although it owes a message. */
     long silenceNanos(Attempt<N> attempt, long nowNanos);
+
+    /** Whether the attempt's stream has answered a ping of about that time or later, without lag or backlog. Sends the ping that finds that out. */
+    boolean isPromptAt(Attempt<N> attempt, long thenNanos, long nowNanos);
 
     /** Whether a newer connection to the same address has been greeted since the attempt was sent. */
     boolean isOnFormerConnection(Attempt<N> attempt);

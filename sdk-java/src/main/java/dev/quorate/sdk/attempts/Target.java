@@ -10,10 +10,13 @@ public interface Target {
     /** How much later than at its best the node answers pings. */
     long lagNanos(long nowNanos);
 
-    /** When its last message came. */
-    long heardAtNanos();
+    /** That of its quickest ping. */
+    long roundTripNanos();
 
-    /** Whether calls wait in the client because the node reads them too slowly. */
+    /** Whether it has announced the share 0. */
+    boolean asksForNoKeys();
+
+    /** Whether calls wait in the client because the node or the line takes them too slowly. */
     boolean isBackedUp();
 
     /** Whether it has refused a call as overloaded within {@link Attempts#RECENT_NANOS}. */

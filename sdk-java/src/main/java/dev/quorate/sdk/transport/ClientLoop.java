@@ -1,5 +1,6 @@
 package dev.quorate.sdk.transport;
 
+import dev.quorate.sdk.attempts.AwakeClock;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;

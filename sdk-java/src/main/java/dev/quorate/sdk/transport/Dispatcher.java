@@ -2,6 +2,7 @@ package dev.quorate.sdk.transport;
 
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.sdk.attempts.Failure;
+import dev.quorate.sdk.attempts.SendLimit;
 import io.grpc.Channel;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ final class Dispatcher {
     private final Channel channel;
     private final boolean pipelined;
     private final Outbox outbox = new Outbox();
+    private final SendLimit limit = new SendLimit();
     private final Outstanding outstanding = new Outstanding();
     private final NodeCost cost = new NodeCost(outbox, outstanding);
 
@@ -38,6 +40,10 @@ final class Dispatcher {
 
     NodeCost cost() {
         return cost;
+    }
+
+    SendLimit limit() {
+        return limit;
     }
 
     int inFlight() {
@@ -88,7 +94,8 @@ final class Dispatcher {
             outbox.remove(exchange);
         } else if (cancel != null) {
             outstanding.callEnds();
-        } else if (exchange.id != 0) {
+        } else if (exchange.stream != null) {
+            exchange.stream.abandon(exchange);
             outstanding.release(exchange);
         }
         exchange.clearMarks();
@@ -131,45 +138,50 @@ final class Dispatcher {
             sendBatches(connection.streamsByLoop(nowNanos), nowNanos);
             backedUp = hasUnsent();
         } else {
-            for (Exchange next = outbox.next(nowNanos, nowNanos);
-                    next != null;
-                    next = outbox.next(nowNanos, nowNanos)) {
+            for (Exchange next = outbox.peek(nowNanos); next != null; next = outbox.peek(nowNanos)) {
                 sendAsCall(next, nowNanos);
             }
         }
     }
 
-    /** Sends what gRPC takes now. A stream that takes no more holds the others up too, so the node's pace reaches the caller. */
+    /** Sends what the limit allows and gRPC takes now. A stream that takes no more holds the others up too, so the node's pace reaches the caller. */
     private void sendBatches(PipelineStream[] byLoop, long nowNanos) {
-        long answeredByNanos = nowNanos + cost.safeLatencyNanos();
+        limit.advance(nowNanos, connection.lag().roundTripNanos());
+        boolean full = false;
         boolean ready = true;
         for (PipelineStream each : byLoop) {
             ready &= each.isReady();
         }
         while (ready) {
-            Exchange exchange = outbox.next(nowNanos, answeredByNanos);
-            if (exchange == null) {
+            Exchange exchange = outbox.peek(nowNanos);
+            full = exchange != null && !exchange.bypassesLimit() && !limit.fits(exchange.size());
+            if (exchange == null || full) {
                 break;
             }
             if (exchange.kind().isPage()) {
                 sendAsCall(exchange, nowNanos);
                 continue;
             }
+            outbox.remove(exchange);
             exchange.markSent(nowNanos, connection.boot());
             outstanding.occupySlot(exchange);
             PipelineStream to = byLoop[LoopStreams.loopOf(exchange.position(), byLoop.length)];
-            if (to.add(exchange, nowNanos)) {
-                to.sendBatch();
+            if (to.add(exchange)) {
+                to.sendBatch(nowNanos);
                 ready = to.isReady();
             }
         }
         for (PipelineStream each : byLoop) {
-            each.sendBatch();
+            each.sendBatch(nowNanos);
+            if (full) {
+                each.askForBacklog(nowNanos);
+            }
         }
     }
 
-    /** @param exchange one that has left the outbox */
     private void sendAsCall(Exchange exchange, long nowNanos) {
+        outbox.remove(exchange);
+        exchange.messageBytes = exchange.size();
         exchange.markSent(nowNanos, connection.boot());
         outstanding.callBegins();
         new UnaryCall(connection, this, exchange).start(channel, nowNanos);
@@ -185,6 +197,7 @@ final class Dispatcher {
         for (int i = 0; i < outcomes.size() && connection.isInUse(from); i++) {
             PipelineResponse.Outcome outcome = outcomes.get(i);
             Exchange exchange = outstanding.tenant(outcome.getId());
+            from.answered(outcome, exchange);
             if (exchange != null) {
                 if (outcome.hasError()) {
                     cost.failed(nowNanos - exchange.sentAtNanos, nowNanos);
@@ -194,6 +207,9 @@ final class Dispatcher {
                 outstanding.release(exchange);
                 settle(exchange, outcome);
             }
+        }
+        if (hasUnsent()) {
+            scheduleFlush();
         }
     }
 

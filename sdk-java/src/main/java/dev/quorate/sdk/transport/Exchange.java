@@ -10,6 +10,7 @@ import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.sdk.attempts.Failure;
+import dev.quorate.sdk.attempts.SendLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,12 @@ public abstract class Exchange {
     @Nullable
     PipelineStream stream;
 
+    /** In the {@link SendLimit} of its stream; 0 if it does not count there. */
+    long number;
+
+    /** Of the requests in the message that carries it. */
+    int messageBytes;
+
     long sentAtNanos;
     long sentAtBoot;
     /** Where it waits to be sent; null if it does not. */
@@ -61,7 +68,21 @@ public abstract class Exchange {
     /** Of its key on the ring; 0 if unknown. */
     protected abstract long position();
 
+    /** About that of its request. */
+    protected abstract int size();
+
+    /** Whether it must not wait for other calls, as those of a lease. */
+    protected abstract boolean isUrgent();
+
+    /** A page may wait at its node for long, so it does not count either. */
+    final boolean bypassesLimit() {
+        return isUrgent() || kind().isPage();
+    }
+
     /** Of the whole operation, on the loop's clock. */
+    protected abstract long startNanos();
+
+    /** Of the whole operation too. */
     protected abstract long deadlineNanos();
 
     protected abstract void got(NodeConnection from, GetResponse response);
@@ -93,6 +114,11 @@ public abstract class Exchange {
         return sentAtNanos != 0;
     }
 
+    /** Known when its {@link #request} is asked for. */
+    public final int messageBytes() {
+        return messageBytes;
+    }
+
     final void markSent(long nowNanos, long boot) {
         line = null;
         sentAtNanos = nowNanos;
@@ -102,6 +128,7 @@ public abstract class Exchange {
 
     final void clearMarks() {
         id = 0;
+        number = 0;
         stream = null;
         sentAtNanos = 0;
         sentAtBoot = 0;

@@ -42,11 +42,6 @@ final class ExpectedLatency {
         nanos = 0;
     }
 
-    /** The time within which nearly all answers come; 0 if nothing is known. */
-    long safeNanos() {
-        return (long) (2 * nanos);
-    }
-
     /** @param inFlight calls that wait for an answer now */
     double nanos(int inFlight) {
         if (nanos != 0) {

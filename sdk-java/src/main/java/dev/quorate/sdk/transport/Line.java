@@ -60,6 +60,19 @@ public final class Line<E> {
         return size == 0 ? null : (E) places[(int) first & places.length - 1];
     }
 
+    /** The newest entry, which stays; null if there is none. The tickets of newer entries that have left are given out again. */
+    @SuppressWarnings("unchecked")
+    @Nullable
+    E peekLast() {
+        if (size == 0) {
+            return null;
+        }
+        while (places[(int) (end - 1) & places.length - 1] == null) {
+            end--;
+        }
+        return (E) places[(int) (end - 1) & places.length - 1];
+    }
+
     public int size() {
         return size;
     }

@@ -1,6 +1,5 @@
 package dev.quorate.sdk.transport;
 
-import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -87,10 +86,7 @@ final class LoopStreams {
         for (int loop = 0; loop < streams.length; loop++) {
             if (loop != greeting.getLoop()) {
                 ManagedChannel channel = dialer.open(loop, streams.length);
-                streams[loop] = new PipelineStream(
-                        connection,
-                        channel.newCall(KvServiceGrpc.getPipelineMethod(), CallOptions.DEFAULT),
-                        first.token);
+                streams[loop] = new PipelineStream(connection, channel, CallOptions.DEFAULT, first.token);
                 open.put(streams[loop], new LoopChannel(loop, channel));
             }
         }

@@ -1,8 +1,9 @@
 package dev.quorate.sdk.transport;
 
-import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.sdk.attempts.Failure;
+import dev.quorate.sdk.attempts.SendLimit;
+import dev.quorate.sdk.attempts.StreamLag;
 import dev.quorate.sdk.routing.OwnerOrder;
 import dev.quorate.sdk.routing.Ring;
 import io.grpc.CallOptions;
@@ -77,7 +78,7 @@ public final class NodeConnection {
     /** Shorter still, because the new connection may lead to the frozen node that the client wants to leave. */
     private static final int RECONNECT_GREETING_SECONDS = 1;
 
-    /** A node may need a millisecond for each unanswered operation, up to this time. */
+    /** A node may need a millisecond for each unanswered unary call, up to this time. */
     private static final int LONGEST_BACKLOG_MILLIS = 4_000;
 
     private final ClientLoop loop;
@@ -166,7 +167,7 @@ public final class NodeConnection {
         return dispatcher.inFlight();
     }
 
-    /** Whether operations wait in this client because the node reads them too slowly. */
+    /** Whether operations wait in this client because the node or the line takes them too slowly. */
     public boolean isBackedUp() {
         return dispatcher.isBackedUp();
     }
@@ -190,9 +191,14 @@ public final class NodeConnection {
         return teller == null ? 0 : teller.nodeMillis(loop.nanos());
     }
 
-    /** For an exchange that is leaving: how long the other unanswered ones may take. */
-    public long backlogMillis() {
-        return Math.min(dispatcher.unanswered() - 1, LONGEST_BACKLOG_MILLIS);
+    /** For an exchange that is leaving: the round trip, and the wait behind other unary calls, which no {@link SendLimit} bounds. */
+    public long delayMillis() {
+        long backlogMillis = settings.pipelined() ? 0 : Math.min(dispatcher.unanswered() - 1, LONGEST_BACKLOG_MILLIS);
+        return lag.roundTripNanos() / 1_000_000 + backlogMillis;
+    }
+
+    SendLimit limit() {
+        return dispatcher.limit();
     }
 
     /** Whether the exchange was sent to a process that {@link #reconnect} has left since. */
@@ -296,7 +302,7 @@ public final class NodeConnection {
     }
 
     private PipelineStream newStream(CallOptions options) {
-        return new PipelineStream(this, channel.newCall(KvServiceGrpc.getPipelineMethod(), options), token());
+        return new PipelineStream(this, channel, options, token());
     }
 
     private @Nullable Token token() {
@@ -510,6 +516,13 @@ public final class NodeConnection {
         dispatcher.failSent(sent, failure, ended);
         dispatcher.failUnsent(unsent, failure);
         dispatcher.wakeHeld();
+    }
+
+    /** A part of the answer to a call of its own has come, behind which a pong may wait. */
+    void bytesArrived() {
+        if (stream != null) {
+            stream.lag.heard(loop.nanos());
+        }
     }
 
     /** A call of its own was answered at that time: the node is there. */

@@ -59,11 +59,6 @@ public final class NodeCost {
         return (1 + load / 50.0) / (1 - refused);
     }
 
-    /** The time within which nearly all answers come; 0 if nothing is known. */
-    long safeLatencyNanos() {
-        return latency.safeNanos();
-    }
-
     /** What was measured on an earlier connection says nothing about this one. */
     void connected(long nowNanos) {
         latency.forget();

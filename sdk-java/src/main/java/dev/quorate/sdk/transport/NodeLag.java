@@ -1,5 +1,6 @@
 package dev.quorate.sdk.transport;
 
+import dev.quorate.sdk.attempts.StreamLag;
 import dev.quorate.sdk.routing.OwnerOrder;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,13 +42,33 @@ public final class NodeLag {
         return lagNanos;
     }
 
-    /** Whether the node lags by more than a call waits for one attempt. Unlike lateness, this holds whatever the other nodes do. */
+    /** Whether a stream has brought no byte for as long as a call waits for one attempt. Unlike lateness, this holds whatever the other nodes do. */
     public boolean isSilent(long nowNanos) {
-        long limitNanos = connection.state() == NodeConnection.State.CONNECTING
-                ? Math.min(patienceNanos, GREETING_PATIENCE_NANOS)
-                : patienceNanos;
         long lagNanos = check(nowNanos);
-        return lagNanos > OwnerOrder.HARMLESS_LAG_NANOS && lagNanos >= limitNanos;
+        PipelineStream first = connection.greetedStream();
+        if (lagNanos <= OwnerOrder.HARMLESS_LAG_NANOS) {
+            return false;
+        }
+        if (first == null) {
+            return lagNanos >= Math.min(patienceNanos, GREETING_PATIENCE_NANOS);
+        }
+        long silenceNanos = first.lag.silenceNanos(nowNanos);
+        for (PipelineStream ofLoop : loopStreams.inUse()) {
+            silenceNanos = Math.max(silenceNanos, ofLoop.lag.silenceNanos(nowNanos));
+        }
+        return silenceNanos >= patienceNanos;
+    }
+
+    /** That of the quickest ping; 0 without a connection. */
+    public long roundTripNanos() {
+        PipelineStream first = connection.greetedStream();
+        return first == null ? 0 : first.lag.roundTripNanos();
+    }
+
+    /** See {@link StreamLag#isPromptAt}. */
+    public boolean isPromptAt(Exchange sent, long thenNanos, long nowNanos) {
+        PipelineStream stream = connection.streamBeside(sent);
+        return stream == null || stream.lag.isPromptAt(thenNanos, nowNanos);
     }
 
     /** The exchange has waited at this node since then. Pings the node if it has been quiet too. */
@@ -80,7 +101,7 @@ public final class NodeLag {
         return stream == null || stream.lag.mayAnswer(nowNanos);
     }
 
-    /** For how long the exchange's connection has brought nothing, although it owes a message. */
+    /** For how long beyond the round trip the exchange's connection has brought no byte, although it owes a message. */
     public long silenceNanos(Exchange exchange, long nowNanos) {
         PipelineStream stream = exchange.wasSent() ? connection.streamBeside(exchange) : streamFor(exchange.position());
         return stream == null ? 0 : stream.lag.silenceNanos(nowNanos);

@@ -7,18 +7,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The exchanges that wait for one connection. Confined to the client's loop.
  *
- * <p>They leave in their order, except those with too little time left for an answer: these leave only when no other one waits. Under
- * overload the oldest exchange is always near its deadline, so with one queue the node would work for callers that give up meanwhile.
+ * <p>They leave in their order, until the oldest has used half of its timeout. Then the newest goes first (adaptive LIFO): under overload, each would
+ * otherwise leave just before its deadline, and the node would work for callers that give up meanwhile.
  */
 final class Outbox {
-    private final Line<Exchange> timely = new Line<>();
-    private final Line<Exchange> late = new Line<>();
+    /** Those that wait for no limit, and so for no other exchange. */
+    private final Line<Exchange> bypassing = new Line<>();
+
+    private final Line<Exchange> limited = new Line<>();
 
     void add(Exchange exchange) {
-        enter(timely, exchange);
-    }
-
-    private static void enter(Line<Exchange> line, Exchange exchange) {
+        Line<Exchange> line = exchange.bypassesLimit() ? bypassing : limited;
         exchange.line = line;
         exchange.place = line.join(exchange);
     }
@@ -26,38 +25,33 @@ final class Outbox {
     void remove(Exchange exchange) {
         if (exchange.line != null) {
             exchange.line.leave(exchange.place);
+            exchange.line = null;
         }
     }
 
-    /**
-     * Null if none waits. Drops the exchanges whose deadline has passed, without a callback: their calls are about to expire as unsent.
-     *
-     * @param answeredByNanos when the answer can be expected to an exchange that leaves now
-     */
+    /** The next to leave, which stays; null if none waits. Drops those whose deadline has passed, without a callback: their calls are about to expire as unsent. */
     @Nullable
-    Exchange next(long nowNanos, long answeredByNanos) {
-        Exchange next = oldest(answeredByNanos);
+    Exchange peek(long nowNanos) {
+        Exchange next = inTurn(nowNanos);
         while (next != null && nowNanos - next.deadlineNanos() >= 0) {
-            next.clearMarks();
-            next = oldest(answeredByNanos);
+            remove(next);
+            next = inTurn(nowNanos);
         }
         return next;
     }
 
-    private @Nullable Exchange oldest(long answeredByNanos) {
-        for (Exchange next = timely.next(); next != null; next = timely.next()) {
-            if (next.deadlineNanos() - answeredByNanos >= 0) {
-                return next;
-            }
-            enter(late, next);
+    private @Nullable Exchange inTurn(long nowNanos) {
+        Exchange oldest = limited.peek();
+        if (oldest == null || !bypassing.isEmpty()) {
+            return bypassing.peek();
         }
-        return late.next();
+        return nowNanos - oldest.startNanos() > oldest.deadlineNanos() - nowNanos ? limited.peekLast() : oldest;
     }
 
     /** The oldest first. */
     List<Exchange> takeAll() {
         List<Exchange> all = new ArrayList<>(size());
-        for (Line<Exchange> line : List.of(late, timely)) {
+        for (Line<Exchange> line : List.of(bypassing, limited)) {
             while (!line.isEmpty()) {
                 all.add(line.next());
             }
@@ -66,7 +60,7 @@ final class Outbox {
     }
 
     int size() {
-        return timely.size() + late.size();
+        return bypassing.size() + limited.size();
     }
 
     boolean isEmpty() {

@@ -5,16 +5,25 @@ import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.IncrementRequest;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.sdk.attempts.SendLimit;
+import dev.quorate.sdk.attempts.StreamLag;
 import dev.quorate.sdk.routing.OwnerOrder;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +42,9 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     private static final Metadata.Key<String> ROUTING =
             Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** What the limit knows of an attempt that the client has given up. The node still works on it. */
+    private record Abandoned(long number, int size) {}
+
     private final NodeConnection connection;
     private final ClientCall<PipelineRequest, PipelineResponse> call;
     /** The token that the stream was opened with, which holds for all its operations. */
@@ -41,7 +53,12 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     final StreamLag lag;
     private int share = OwnerOrder.FULL_SHARE;
 
-    private PipelineRequest.@Nullable Builder batch;
+    private final SendLimit.Stream counted;
+
+    /** By id. The node answers each operation by its deadline. */
+    private final Map<Long, Abandoned> abandoned = new HashMap<>(0);
+
+    private final List<Exchange> batch = new ArrayList<>();
     private int batchBytes;
     private long durationMillis = -1;
     private Duration duration = Duration.getDefaultInstance();
@@ -57,17 +74,29 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     private boolean finished;
     private long lastDeadlineNanos;
 
-    PipelineStream(
-            NodeConnection connection, ClientCall<PipelineRequest, PipelineResponse> call, @Nullable Token token) {
+    PipelineStream(NodeConnection connection, Channel channel, CallOptions options, @Nullable Token token) {
         this.connection = connection;
-        this.call = call;
         this.token = token;
+        counted = connection.limit().newStream();
         lastMessageNanos = connection.nanos();
         lastDeadlineNanos = lastMessageNanos;
         lag = connection.newStreamLag(this::ping);
+        call = channel.newCall(KvServiceGrpc.getPipelineMethod(), ArrivingBytes.telling(options, this::bytesArrived));
+    }
+
+    private void bytesArrived() {
+        lag.heard(connection.nanos());
+    }
+
+    /** The limit is reached. A pong tells whether the calls that count are a backlog. */
+    void askForBacklog(long nowNanos) {
+        if (counted.counts()) {
+            lag.pingForBacklog(nowNanos);
+        }
     }
 
     private void ping() {
+        counted.pinged();
         pingedAtWallMillis = connection.wallMillis();
         call.sendMessage(PipelineRequest.getDefaultInstance());
     }
@@ -105,8 +134,13 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     void finish() {
         finished = true;
         expectMessageBy(connection.nanos());
-        lag.end();
+        end();
         call.halfClose();
+    }
+
+    private void end() {
+        lag.end();
+        counted.close();
     }
 
     /** Whether an answer, or the end after {@link #finish}, is long overdue. */
@@ -131,7 +165,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     }
 
     void cancel(String reason) {
-        lag.end();
+        end();
         call.cancel(reason, null);
     }
 
@@ -141,15 +175,34 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     }
 
     /** Adds an exchange that has its id to the next message, and returns whether that is full. */
-    boolean add(Exchange exchange, long nowNanos) {
-        PipelineRequest.Builder next = batch == null ? PipelineRequest.newBuilder() : batch;
-        batch = next;
+    boolean add(Exchange exchange) {
         exchange.stream = this;
+        exchange.number = exchange.isUrgent() ? 0 : counted.sent(exchange.size());
         expectMessageBy(exchange.deadlineNanos());
+        batch.add(exchange);
+        batchBytes += exchange.size();
+        return batchBytes >= BATCH_BYTES || batch.size() >= BATCH_OPERATIONS;
+    }
+
+    /** Sends what was added, if anything. The requests are made only now, because their windows depend on the size of the message. */
+    void sendBatch(long nowNanos) {
+        if (batch.isEmpty()) {
+            return;
+        }
+        PipelineRequest.Builder message = PipelineRequest.newBuilder();
+        for (Exchange exchange : batch) {
+            exchange.messageBytes = batchBytes;
+            message.addOperations(operationOf(exchange, nowNanos));
+        }
+        batch.clear();
+        batchBytes = 0;
+        call.sendMessage(message.build());
+    }
+
+    private PipelineRequest.Operation.Builder operationOf(Exchange exchange, long nowNanos) {
         PipelineRequest.Operation.Builder operation =
                 PipelineRequest.Operation.newBuilder().setId(exchange.id).setTimeout(timeLeft(exchange, nowNanos));
         MessageLite request = exchange.request();
-        batchBytes += request.getSerializedSize();
         switch (exchange.kind()) {
             case GET -> operation.setGet((GetRequest) request);
             case PUT -> operation.setPut((PutRequest) request);
@@ -158,17 +211,23 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             case UPDATE_SET -> operation.setUpdateSet((UpdateSetRequest) request);
             case SCAN, CHANGES, QUERY -> throw new IllegalStateException("a page is no operation of a pipeline");
         }
-        next.addOperations(operation);
-        return batchBytes >= BATCH_BYTES || next.getOperationsCount() >= BATCH_OPERATIONS;
+        return operation;
     }
 
-    /** Sends what was added, if anything. */
-    void sendBatch() {
-        PipelineRequest.Builder full = batch;
-        batch = null;
-        batchBytes = 0;
-        if (full != null) {
-            call.sendMessage(full.build());
+    /** The exchange gets no callback, but counts until its answer. */
+    void abandon(Exchange exchange) {
+        if (exchange.number != 0) {
+            abandoned.put(exchange.id, new Abandoned(exchange.number, exchange.size()));
+        }
+    }
+
+    /** @param exchange null if it was abandoned */
+    void answered(PipelineResponse.Outcome outcome, @Nullable Exchange exchange) {
+        Abandoned former = exchange == null ? abandoned.remove(outcome.getId()) : null;
+        if (former != null) {
+            counted.answered(former.number, former.size, !outcome.hasError());
+        } else if (exchange != null && exchange.number != 0) {
+            counted.answered(exchange.number, exchange.size(), !outcome.hasError());
         }
     }
 
@@ -201,8 +260,15 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             lag.answered(lastMessageNanos, connection.wallMillis());
         }
         time.told(message.getTimeMillis(), message.getLeadMillis(), lastMessageNanos);
+        connection.limit().advance(lastMessageNanos, lag.roundTripNanos());
         if (message.getPong()) {
-            lag.ponged(lastMessageNanos);
+            StreamLag.Backlog backlog = !message.hasBacklog()
+                    ? StreamLag.Backlog.UNTOLD
+                    : message.getBacklog() ? StreamLag.Backlog.SOME : StreamLag.Backlog.NONE;
+            lag.ponged(backlog, lastMessageNanos);
+            if (backlog == StreamLag.Backlog.NONE) {
+                counted.release();
+            }
         }
         share = message.hasShare()
                 ? (int) Math.min(OwnerOrder.FULL_SHARE, Integer.toUnsignedLong(message.getShare()))
@@ -212,7 +278,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        lag.end();
+        end();
         connection.streamEnded(this, status, trailers);
     }
 }

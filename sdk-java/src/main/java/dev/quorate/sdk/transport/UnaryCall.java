@@ -61,8 +61,8 @@ final class UnaryCall {
 
     private <Q, A> void start(Channel channel, MethodDescriptor<Q, A> method, Q request, long nowNanos) {
         long nanosLeft = Math.max(1_000_000, exchange.deadlineNanos() - nowNanos);
-        ClientCall<Q, A> call =
-                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(nanosLeft, TimeUnit.NANOSECONDS));
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(nanosLeft, TimeUnit.NANOSECONDS);
+        ClientCall<Q, A> call = channel.newCall(method, ArrivingBytes.telling(options, connection::bytesArrived));
         Runnable cancel = () -> call.cancel("out of time", null);
         exchange.cancel = cancel;
         call.start(

@@ -78,6 +78,15 @@ class AttemptWindowsTest {
     }
 
     @Test
+    void aWindowCoversTheTransferAndItsRepetitionWaitsUntilANodeWouldWaitForTheNextOne() {
+        var write = connect(new Reaction.Break()).putAsync("k", "v".repeat(1_000_000));
+
+        write.join();
+
+        assertThat(windows()).containsExactly("0-2500", "2500-3000");
+    }
+
+    @Test
     void aMissedWindowIsRepeatedAtOnceWithALongerOne() {
         connect(missed("OVERLOADED", 5_000), missed("QUORUM_NOT_MET", 7_000)).put("k", "v");
 

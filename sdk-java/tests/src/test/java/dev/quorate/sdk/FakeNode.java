@@ -131,6 +131,9 @@ final class FakeNode {
     /** Of each stream, its metadata {@code quorate-routing}. */
     final Collection<String> routings = new ConcurrentLinkedQueue<>();
 
+    /** What its pongs say; null as in release 1.3.0. */
+    volatile Boolean backlog;
+
     private volatile boolean withholdsPongs;
     /** The loop that withholds them; negative for all. */
     volatile int frozenLoop = -1;
@@ -300,7 +303,12 @@ final class FakeNode {
 
     void resumePongs() {
         withholdsPongs = false;
-        streams.forEach(stream -> send(stream, message().setPong(true).build()));
+        streams.forEach(stream -> send(stream, pong()));
+    }
+
+    private PipelineResponse pong() {
+        PipelineResponse.Builder pong = message().setPong(true);
+        return (backlog == null ? pong : pong.setBacklog(backlog)).build();
     }
 
     private PipelineResponse.Builder message() {
@@ -664,7 +672,7 @@ final class FakeNode {
                 public void onNext(PipelineRequest batch) {
                     if (batch.getOperationsCount() == 0) {
                         if (!withholdsPongs || (frozenLoop >= 0 && frozenLoop != loop)) {
-                            send(responses, message().setPong(true).build());
+                            send(responses, pong());
                         }
                         pings.incrementAndGet();
                         return;

@@ -35,6 +35,10 @@ final class ManualTime implements ClientTime {
             new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::number));
     private final Collection<Long> limitsOfWaits = new ConcurrentLinkedQueue<>();
     private long timersSet;
+
+    /** Pauses have exactly their length, unless a test sets this. */
+    volatile double random;
+
     private volatile Duration suspended = Duration.ZERO;
 
     /** Not 0, which the client takes for never. */
@@ -187,6 +191,11 @@ final class ManualTime implements ClientTime {
     @Override
     public long nanos() {
         return nowNanos;
+    }
+
+    @Override
+    public double random() {
+        return random;
     }
 
     @Override

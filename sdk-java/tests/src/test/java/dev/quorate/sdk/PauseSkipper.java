@@ -48,7 +48,7 @@ final class PauseSkipper {
         return switch (call.attempts.state()) {
             case DELAY -> true;
             case OPEN ->
-                ClientProbe.field(call.attempts, "hedge") == null
+                ClientProbe.field(ClientProbe.field(call.attempts, "hedge"), "attempt") == null
                         && isTriedAgainInVain(call.driver.mainExchange().attempt.node());
             case RECONNECT -> isTriedAgainInVain((Node) ClientProbe.field(call.driver, "awaited"));
             default -> false;

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.sdk.attempts.Attempts;
+import dev.quorate.sdk.attempts.SendLimit;
 import dev.quorate.sdk.routing.OwnerOrder;
 import java.time.Duration;
 import java.util.List;
@@ -56,18 +58,22 @@ class RoutingTest {
                 QuorateClient client = cluster.client()) {
             Bucket<byte[]> bucket = client.bucket("default");
             bucket.get("connects");
-            cluster.nodes.forEach(new ClientProbe(client)::awaitGreeting);
+            ClientProbe probe = new ClientProbe(client);
+            cluster.nodes.forEach(probe::awaitGreeting);
             // Until all three have answered, the client does not know their latencies.
-            assertThat(nodesAskedByBurst(cluster, bucket, 3, Duration.ofMillis(1)))
+            assertThat(nodesAskedByBurst(cluster, probe, bucket, 3, Duration.ofMillis(1)))
                     .isEqualTo(3);
 
-            assertThat(nodesAskedByBurst(cluster, bucket, 40, Duration.ZERO)).isEqualTo(1);
-            assertThat(nodesAskedByBurst(cluster, bucket, 600, Duration.ZERO)).isEqualTo(3);
+            assertThat(nodesAskedByBurst(cluster, probe, bucket, 40, Duration.ZERO))
+                    .isEqualTo(1);
+            assertThat(nodesAskedByBurst(cluster, probe, bucket, 600, Duration.ZERO))
+                    .isEqualTo(3);
         }
     }
 
     /** The answers wait until the client has routed all calls. */
-    private static long nodesAskedByBurst(FakeCluster cluster, Bucket<?> bucket, int calls, Duration latency) {
+    private static long nodesAskedByBurst(
+            FakeCluster cluster, ClientProbe probe, Bucket<?> bucket, int calls, Duration latency) {
         CompletableFuture<Void> routed = new CompletableFuture<>();
         for (FakeNode node : cluster.nodes) {
             node.received.clear();
@@ -76,8 +82,10 @@ class RoutingTest {
         var reads = IntStream.range(0, calls)
                 .mapToObj(number -> bucket.getAsync("k" + number))
                 .toList();
+        probe.awaitCalls(calls, call -> call.attempts.state() == Attempts.State.OPEN);
+        int unlimited = Math.min(calls, SendLimit.LEAST_CALLS);
         await().until(() ->
-                cluster.nodes.stream().mapToInt(node -> node.received.size()).sum() == calls);
+                cluster.nodes.stream().mapToInt(node -> node.received.size()).sum() >= unlimited);
         cluster.time.advance(latency);
         routed.complete(null);
         reads.forEach(CompletableFuture::join);

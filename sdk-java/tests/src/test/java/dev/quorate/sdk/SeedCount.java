@@ -1,12 +1,12 @@
 package dev.quorate.sdk;
 
 /** Scales a number of seeds by {@code -Dseeds.factor}, as the tests of the node do. */
-final class SeedCount {
+public final class SeedCount {
     private static final double FACTOR = Double.parseDouble(System.getProperty("seeds.factor", "1"));
 
     private SeedCount() {}
 
-    static int scaled(int seeds) {
+    public static int scaled(int seeds) {
         return (int) Math.ceil(seeds * FACTOR);
     }
 }

@@ -235,7 +235,7 @@ class SilentConnectionsTest {
         time.advance(Duration.ofMillis(490));
 
         write.join();
-        assertThat(client.counters().retries()).isEqualTo(2);
+        assertThat(client.counters().retries()).isOne();
     }
 
     @ParameterizedTest

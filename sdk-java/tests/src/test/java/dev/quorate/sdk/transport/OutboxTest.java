@@ -21,65 +21,93 @@ class OutboxTest {
     private final Outbox outbox = new Outbox();
 
     @Test
-    void exchangesWithTimeLeftKeepTheirOrder() {
-        List<Exchange> all = List.of(waiting(30), waiting(10), waiting(20));
-        assertThat(sentWithAnswersBy(10)).isEqualTo(all);
+    void exchangesKeepTheirOrderWhileTheOldestHasHalfOfItsTime() {
+        List<Exchange> all = List.of(waiting(0, 30), waiting(5, 16), waiting(10, 20));
+        assertThat(sentAt(10)).isEqualTo(all);
     }
 
     @Test
-    void thoseThatCannotBeAnsweredInTimeLeaveLast() {
-        Exchange late = waiting(5);
-        Exchange later = waiting(9);
-        Exchange timely = waiting(20);
-        assertThat(sentWithAnswersBy(10)).containsExactly(timely, late, later);
+    void theNewestGoesFirstAfterThat() {
+        Exchange oldest = waiting(0, 19);
+        Exchange middle = waiting(5, 30);
+        Exchange newest = waiting(10, 30);
+        assertThat(sentAt(10)).containsExactly(newest, middle, oldest);
+    }
+
+    @Test
+    void anUrgentExchangePassesAllOthers() {
+        waiting(0, 19);
+        Exchange ofLease = waiting(0, 19, true);
+        waiting(10, 30);
+        assertThat(outbox.peek(10)).isSameAs(ofLease);
     }
 
     @Test
     void anExchangeCanBeRemovedWhereverItWaits() {
-        Exchange late = waiting(5);
-        Exchange kept = waiting(6);
-        Exchange sent = waiting(20);
-        Exchange timely = waiting(20);
-        Exchange last = waiting(20);
-        assertThat(outbox.next(0, 10)).isSameAs(sent);
-        outbox.remove(late);
-        outbox.remove(timely);
-        assertThat(outbox.takeAll()).containsExactly(kept, last);
+        Exchange oldest = waiting(0, 15);
+        Exchange removed = waiting(0, 15);
+        Exchange newest = waiting(0, 15);
+        outbox.remove(newest);
+        assertThat(outbox.peek(10)).isSameAs(removed);
+        Exchange later = waiting(10, 30);
+        outbox.remove(newest);
+        outbox.remove(removed);
+        assertThat(outbox.takeAll()).containsExactly(oldest, later);
         assertThat(outbox.isEmpty()).isTrue();
     }
 
     @Test
     void anExchangeIsNotSentAfterItsDeadline() {
-        Exchange expired = waiting(10);
-        Exchange hurried = waiting(11);
-        assertThat(outbox.next(10, 20)).isSameAs(hurried);
-        assertThat(outbox.next(10, 20)).isNull();
-        assertThat(expired.wasSent()).isFalse();
+        waiting(0, 10);
+        Exchange hurried = waiting(0, 11);
+        waiting(0, 10);
+        assertThat(sentAt(10)).containsExactly(hurried);
     }
 
     /** Ten exchanges arrive for each one that the node takes. */
     @Test
-    void underOverloadAllThatAreSentCanBeAnsweredInTime() {
+    void underOverloadAllThatAreSentHaveHalfOfTheirTime() {
         long timeout = 200;
-        long latency = 20;
         for (long now = 0; now < 10 * timeout; now++) {
             for (int i = 0; i < 10; i++) {
-                waiting(now + timeout);
+                waiting(now, now + timeout);
             }
-            assertThat(outbox.next(now, now + latency).deadlineNanos()).isGreaterThanOrEqualTo(now + latency);
+            Exchange sent = outbox.peek(now);
+            outbox.remove(sent);
+            assertThat(sent.deadlineNanos()).isGreaterThanOrEqualTo(now + timeout / 2);
         }
     }
 
-    private List<Exchange> sentWithAnswersBy(long nanos) {
+    private List<Exchange> sentAt(long nanos) {
         List<Exchange> sent = new ArrayList<>();
-        while (!outbox.isEmpty()) {
-            sent.add(outbox.next(0, nanos));
+        for (Exchange next = outbox.peek(nanos); next != null; next = outbox.peek(nanos)) {
+            outbox.remove(next);
+            sent.add(next);
         }
         return sent;
     }
 
-    private Exchange waiting(long deadlineNanos) {
+    private Exchange waiting(long startNanos, long deadlineNanos) {
+        return waiting(startNanos, deadlineNanos, false);
+    }
+
+    private Exchange waiting(long startNanos, long deadlineNanos, boolean urgent) {
         Exchange exchange = new Exchange() {
+            @Override
+            protected int size() {
+                return 0;
+            }
+
+            @Override
+            protected boolean isUrgent() {
+                return urgent;
+            }
+
+            @Override
+            protected long startNanos() {
+                return startNanos;
+            }
+
             @Override
             public RequestKind kind() {
                 return RequestKind.GET;

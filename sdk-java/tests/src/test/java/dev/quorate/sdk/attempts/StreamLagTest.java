@@ -1,4 +1,4 @@
-package dev.quorate.sdk.transport;
+package dev.quorate.sdk.attempts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,7 @@ class StreamLagTest {
 
     private void pong(long atMillis) {
         lag.heard(atMillis * MS);
-        lag.ponged(atMillis * MS);
+        lag.ponged(StreamLag.Backlog.NONE, atMillis * MS);
     }
 
     private void waits(long sinceMillis, long nowMillis) {
@@ -74,6 +74,29 @@ class StreamLagTest {
         pong(1131);
         assertThat(lag.check(2000 * MS)).isEqualTo(20 * MS);
         assertThat(pings).isEqualTo(3);
+    }
+
+    @Test
+    void anyByteEndsASilenceWhichCountsBeyondTheRoundTrip() {
+        connect();
+        waits(1000, 1010);
+        assertThat(lag.silenceNanos(1200 * MS)).isEqualTo((190 - 80) * MS);
+        lag.heard(1200 * MS);
+        assertThat(lag.silenceNanos(1280 * MS)).isZero();
+        assertThat(lag.silenceNanos(1780 * MS)).isEqualTo(500 * MS);
+    }
+
+    @Test
+    void onlyARecentPongWithoutLagOrBacklogIsPrompt() {
+        connect();
+        assertThat(lag.isPromptAt(1000 * MS, 1000 * MS)).isFalse();
+        lag.ponged(StreamLag.Backlog.SOME, 1080 * MS);
+        assertThat(lag.isPromptAt(1000 * MS, 1100 * MS)).isFalse();
+        pong(1210);
+        assertThat(lag.isPromptAt(1000 * MS, 1210 * MS)).isFalse();
+        pong(1290);
+        assertThat(lag.isPromptAt(1000 * MS, 1290 * MS)).isTrue();
+        assertThat(pings).isEqualTo(4);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.quorate.sdk.transport;
+package dev.quorate.sdk.attempts;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,6 +1,5 @@
-package dev.quorate.sdk.transport;
+package dev.quorate.sdk.attempts;
 
-import dev.quorate.sdk.attempts.Attempts;
 import dev.quorate.sdk.routing.OwnerOrder;
 import java.util.concurrent.TimeUnit;
 
@@ -8,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * How much later than at its best the node answers on one stream, and when to ping it. It has no timer: calls that wait and routing drive it, so an idle client
  * sends no pings. Confined to the client's loop.
  */
-final class StreamLag {
+public final class StreamLag {
     private static final long BETWEEN_PINGS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The least lag of a silent node without pings, so that it is late however short the patience is. */
@@ -20,6 +19,14 @@ final class StreamLag {
     /** A greeting that took longer says more about a slow start than about the distance. */
     private static final long LONGEST_GREETING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** What a pong says of the stream's operations that wait at the node for their start or for the line. */
+    public enum Backlog {
+        NONE,
+        SOME,
+        /** By a node of release 1.3.0 or earlier. */
+        UNTOLD
+    }
+
     private final AwakeClock clock;
     private final long openedAtNanos;
     private final long patienceNanos;
@@ -29,6 +36,7 @@ final class StreamLag {
     private boolean offersPings;
     private boolean ended;
     private long heardAtNanos;
+    private long heardAtAwakeNanos;
     private long answeredAtNanos;
     private long answeredAtWallMillis;
 
@@ -41,7 +49,10 @@ final class StreamLag {
     /** Stands in for the shortest time until the first pong, so that a distant node is not late. */
     private long greetingNanos;
 
+    // Of the last ping that has its pong.
     private long lastLagNanos;
+    private long lastPingedAtNanos;
+    private Backlog lastBacklog = Backlog.UNTOLD;
 
     /** Without pings: a call has waited, and nothing has come since {@link #silentSinceNanos}. */
     private boolean silent;
@@ -50,14 +61,14 @@ final class StreamLag {
     private boolean answerOwed;
 
     /** @param patienceNanos the silence that makes a node late if it offers no pings */
-    StreamLag(AwakeClock clock, long patienceNanos, Runnable sendPing, long nowNanos) {
+    public StreamLag(AwakeClock clock, long patienceNanos, Runnable sendPing, long nowNanos) {
         this.openedAtNanos = nowNanos;
         this.clock = clock;
         this.patienceNanos = patienceNanos;
         this.sendPing = sendPing;
     }
 
-    void greeted(boolean pings, long nowNanos) {
+    public void greeted(boolean pings, long nowNanos) {
         greeted = true;
         offersPings = pings;
         greetingNanos = Math.min(nowNanos - openedAtNanos, LONGEST_GREETING_NANOS);
@@ -68,55 +79,88 @@ final class StreamLag {
     }
 
     /** The stream takes no more messages. */
-    void end() {
+    public void end() {
         ended = true;
     }
 
-    /** Answers do not end a ping: they may have left the node long before it. */
-    void heard(long nowNanos) {
+    /** Bytes have come. They do not end a ping: they may have left the node long before it. */
+    public void heard(long nowNanos) {
+        heardAtAwakeNanos = clock.nanos(nowNanos);
         heardAtNanos = nowNanos;
         silent = false;
         answerOwed = false;
     }
 
     /** A greeting, a pong or an outcome has come. Other messages are no sign of life, since they may have lain in the socket while the client was frozen. */
-    void answered(long nowNanos, long wallMillis) {
+    public void answered(long nowNanos, long wallMillis) {
         answeredAtNanos = nowNanos;
         answeredAtWallMillis = wallMillis;
     }
 
     /** The monotonic clock may stand still while a machine is suspended, so the wall clock counts too. */
-    boolean isQuiet(long nowNanos, long wallMillis) {
+    public boolean isQuiet(long nowNanos, long wallMillis) {
         return offersPings
                 && (nowNanos - answeredAtNanos > Attempts.RECENT_NANOS
                         || Math.abs(wallMillis - answeredAtWallMillis) > Attempts.RECENT_NANOS / 1_000_000);
     }
 
-    /** For how long nothing has come, although a message is owed. */
-    long silenceNanos(long nowNanos) {
+    /** For how long beyond the round trip no byte has come, although a message is owed. */
+    public long silenceNanos(long nowNanos) {
         if (pingOpen) {
-            return Math.min(nowNanos - answeredAtNanos, clock.nanos(nowNanos) - pingedAtAwakeNanos);
+            long awakeNanos = clock.nanos(nowNanos);
+            return Math.max(
+                    0, Math.min(awakeNanos - heardAtAwakeNanos, awakeNanos - pingedAtAwakeNanos) - roundTripNanos());
         }
         return isSilent(nowNanos) ? nowNanos - silentSinceNanos : 0;
     }
 
     /** False if nothing has come for long, and a pong is late. Sends the ping that finds that out. */
-    boolean mayAnswer(long nowNanos) {
-        if (!offersPings || nowNanos - answeredAtNanos < Attempts.SILENT_NANOS) {
+    public boolean mayAnswer(long nowNanos) {
+        if (!offersPings || nowNanos - heardAtNanos < Attempts.SILENT_NANOS) {
             return true;
         }
         pingUnlessOpen(nowNanos);
         return lagOfPing(nowNanos) <= OwnerOrder.HARMLESS_LAG_NANOS;
     }
 
-    void pingUnlessOpen(long nowNanos) {
+    public void pingUnlessOpen(long nowNanos) {
         if (offersPings && !pingOpen && !ended) {
             ping(nowNanos);
         }
     }
 
-    void ponged(long nowNanos) {
+    /** While pongs make room under the limit, each is followed by the next ping at once. */
+    public void pingForBacklog(long nowNanos) {
+        if (lastBacklog == Backlog.NONE) {
+            pingUnlessOpen(nowNanos);
+        } else if (offersPings) {
+            pingIfAllowed(nowNanos);
+        }
+    }
+
+    /** Whether the last ping before that time, or a later one, has returned without lag or backlog. True if no ping can tell. */
+    public boolean isPromptAt(long thenNanos, long nowNanos) {
+        if (!offersPings || ended) {
+            return true;
+        }
+        boolean prompt = thenNanos - lastPingedAtNanos <= BETWEEN_PINGS_NANOS
+                && lastBacklog != Backlog.SOME
+                && nanos(nowNanos) <= OwnerOrder.HARMLESS_LAG_NANOS;
+        if (!prompt) {
+            pingIfAllowed(nowNanos);
+        }
+        return prompt;
+    }
+
+    /** 0 at a node without pings. */
+    public long roundTripNanos() {
+        return lowestNanos >= 0 ? lowestNanos : offersPings ? greetingNanos : 0;
+    }
+
+    public void ponged(Backlog backlog, long nowNanos) {
         if (pingOpen) {
+            lastBacklog = backlog;
+            lastPingedAtNanos = pingedAtNanos;
             pingOpen = false;
             long tookNanos = nowNanos - pingedAtNanos;
             lowestNanos = lowestNanos < 0 ? tookNanos : Math.min(lowestNanos, tookNanos);
@@ -125,7 +169,7 @@ final class StreamLag {
     }
 
     /** @param onStream whether the node will answer the call on this stream, even if the client gives it up */
-    void callWaits(long sinceNanos, boolean onStream, long nowNanos) {
+    public void callWaits(long sinceNanos, boolean onStream, long nowNanos) {
         long quietSinceNanos = heardAtNanos - sinceNanos > 0 ? heardAtNanos : sinceNanos;
         if (!greeted || nowNanos - quietSinceNanos < Attempts.PING_AFTER_NANOS) {
             return;
@@ -142,7 +186,7 @@ final class StreamLag {
     }
 
     /** As {@link #nanos}, and pings a node that lags, so that it can recover although it gets no calls. */
-    long check(long nowNanos) {
+    public long check(long nowNanos) {
         long lagNanos = nanos(nowNanos);
         if (lagNanos > OwnerOrder.HARMLESS_LAG_NANOS && offersPings) {
             pingIfAllowed(nowNanos);
@@ -150,7 +194,7 @@ final class StreamLag {
         return lagNanos;
     }
 
-    long nanos(long nowNanos) {
+    public long nanos(long nowNanos) {
         if (pingOpen) {
             return Math.max(lastLagNanos, lagOfPing(nowNanos));
         }
@@ -165,8 +209,7 @@ final class StreamLag {
     }
 
     private long lagOfPing(long nowNanos) {
-        return Math.max(
-                0, clock.nanos(nowNanos) - pingedAtAwakeNanos - (lowestNanos < 0 ? greetingNanos : lowestNanos));
+        return Math.max(0, clock.nanos(nowNanos) - pingedAtAwakeNanos - roundTripNanos());
     }
 
     private void pingIfAllowed(long nowNanos) {
