@@ -20,10 +20,10 @@ class FreeMoveTest(VirtualTestCase):
         self.enterContext(mock.patch("quorate._retry.RESERVE_RETRIES", 0))
 
     async def test_a_batch_leaves_a_frozen_node_after_half_a_second(self) -> None:
-        await self.connected()
+        await self.without_budget()
         self.a.freeze()
         self.assertAlmostEqual(await self.seconds_of(asyncio.gather(*map(self.default.get, KEYS))), 0.52, delta=0.02)
-        self.assertEqual((self.counts(), self.client.counters["free_moves"]), ([300, 300, 0], 200))
+        self.assertEqual((self.counts(), self.client.counters["free_moves"]), ([64, 300, 0], 64))
 
     async def test_writes_that_may_be_repeated_leave_for_a_node_that_the_batch_makes_slow(self) -> None:
         await self.without_budget()

@@ -10,6 +10,7 @@ class WindowTest(VirtualTestCase):
         super().setUp()
         for node in self.nodes:
             node.time_millis, node.lead_millis = 1, 99_999
+            node.hop_seconds = 0.0004  # The round trip adds no whole millisecond to a window.
 
     def windows(self) -> list[tuple[int, int]]:
         sent = [request.options.window for node in self.nodes for request in node.requests]
@@ -56,15 +57,33 @@ class WindowTest(VirtualTestCase):
 
     async def test_the_next_window_allows_for_a_slow_cluster(self) -> None:
         await self.connected()
-        self.a.work_seconds = 1.8
+        self.a.work_seconds, self.a.backlog = 1.8, True
         self.a.refuse = lambda _: "OVERLOADED@200000"
         await self.profiles.put("key", "v")
         self.assertAlmostEqual(self.windows()[1][1], 203_600, delta=10)
 
-    async def test_the_windows_of_a_burst_allow_for_its_queue(self) -> None:
+    async def test_a_window_covers_the_round_trip_and_the_transfer_of_its_message(self) -> None:
+        self.a.hop_seconds = 0.3001
         await self.connected()
-        await asyncio.gather(*(self.profiles.put(f"key{number}", "v") for number in range(3)))
-        self.assertEqual(self.windows(), [(0, 100_500), (0, 100_501), (0, 100_502)])
+        await asyncio.gather(*(self.profiles.put(f"key{number}", "v" * 10_000) for number in range(3)))
+        self.assertEqual(self.windows(), [(0, 100_500 + 600 + 30)] * 3)
+
+    async def test_a_large_message_shares_the_line_with_the_other_requests(self) -> None:
+        await self.connected()
+        await asyncio.gather(*(self.profiles.put(f"key{number}", "v" * 100_000) for number in range(2)))
+        self.assertEqual(self.windows()[0], (0, 100_500 + 200))
+
+    async def test_after_a_lost_connection_a_repetition_waits_until_a_node_would_wait_for_its_window(self) -> None:
+        await self.connected()
+        self.a.connections[-1].forgotten = "reset"
+        self.assertAlmostEqual(await self.seconds_of(self.profiles.put("key", "v" * 1_000_000)), 0.5, delta=0.02)
+
+    async def test_a_write_whose_window_is_over_at_a_prompt_node_gets_one_more_attempt(self) -> None:
+        await self.connected()
+        for node in self.nodes:
+            node.work_seconds = 3
+        self.assertAlmostEqual(await self.seconds_of(self.profiles.put("key", "v")), 3.5, delta=0.05)
+        self.assertEqual(self.counts(), [1, 1, 0])
 
     async def test_the_time_of_a_silent_node_is_carried_forward(self) -> None:
         await self.connected()

@@ -3,6 +3,7 @@
 import asyncio
 import functools
 import inspect
+import math
 import selectors
 import time
 import unittest
@@ -17,6 +18,7 @@ from quorate import _messages as pb
 from quorate._grpc import Metadata, RpcError, Stream
 
 HOP_SECONDS = 0.0005
+FRAME_BYTES = 16 << 10
 TYPES = {
     "default": pb.BUCKET_TYPE_SIBLINGS,
     "profiles": pb.BUCKET_TYPE_LATEST,
@@ -51,6 +53,9 @@ class VirtualNode:
         self.time_millis = self.lead_millis = 0
         self.hop_seconds = HOP_SECONDS
         self.work_seconds = 0.0  # Operations take this long, and pings do not.
+        self.work_seconds_of: dict[bytes, float] = {}  # Those for these keys take another time.
+        self.backlog: bool | None = False  # Its pongs say this.
+        self.bytes_per_second = math.inf  # Each of its connections has this speed in each direction.
         self.refuse: Callable[[Any], str | None] = lambda request: None
         self.values: list[bytes] = []  # Every get finds these.
         self.expiries: list[int] = []  # The values expire at these seconds. If this is empty, they never do.
@@ -96,7 +101,7 @@ class VirtualNode:
             return {"get": {"context": b"read", "siblings": siblings, "report": {"required": 2}}}
         if kind == "put":
             report = self.reports.pop(0) if self.reports else {"alone": True}
-            return {"put": {"context": b"after " + request.value, "version": int(request.bucket == "names"), "report": report}}
+            return {"put": {"context": b"after " + request.value[:20_000], "version": int(request.bucket == "names"), "report": report}}
         if kind == "delete":
             return {"delete": {"context": b"deleted"}}
         return {kind: {"report": {"required": 2}}}
@@ -106,6 +111,8 @@ class VirtualConnection:
     def __init__(self, node: VirtualNode, topology: pb.Topology) -> None:
         self.accepts_calls = True
         self.forgotten: Literal["reset", "swallow"] | None = None  # The network does this with what the client sends.
+        self.on_data: Callable[[], None] = lambda: None
+        self._free_at = {"up": 0.0, "down": 0.0}
         self._node = node
         self._topology = topology
         self._loop = asyncio.get_running_loop()
@@ -120,13 +127,16 @@ class VirtualConnection:
     def send(self, _: Stream, message: bytes) -> None:
         if self._is_lost():
             return
+        transfer_seconds = self._carry("up", message, lambda: self._node.do(self.respond))
         if not message:
             self._node.pings.append(time.monotonic())
-            self._at_node(0, lambda: self.respond(pong=True))
+            self._at_node(transfer_seconds, lambda: self.respond(pong=True, backlog=self._node.backlog))
         for operation in pb.PipelineRequest.FromString(message).operations:
             kind = operation.WhichOneof("op")
-            self._node.requests.append(getattr(operation, kind))
-            self._at_node(self._node.work_seconds, functools.partial(self._answer, operation.id, kind, getattr(operation, kind)))
+            request = getattr(operation, kind)
+            self._node.requests.append(request)
+            work_seconds = self._node.work_seconds_of.get(request.key, self._node.work_seconds)
+            self._at_node(transfer_seconds + work_seconds, functools.partial(self._answer, operation.id, kind, request))
 
     async def unary(self, method: str, _: Metadata, __: bytes, timeout_seconds: float) -> bytes:
         answered = asyncio.Event()
@@ -153,7 +163,19 @@ class VirtualConnection:
     def respond(self, **fields: Any) -> None:
         times = {"time_millis": self._node.time_millis, "lead_millis": self._node.lead_millis}
         message = pb.PipelineResponse(epoch=1, share=self._node.share, **times, **fields).SerializeToString()
-        self._loop.call_later(self._node.hop_seconds, lambda: self._stream.ended.done() or self._stream.on_message(message))
+        seconds = self._node.hop_seconds + self._carry("down", message, self.on_data)
+        self._loop.call_later(seconds, lambda: self._stream.ended.done() or self._stream.on_message(message))
+
+    def _carry(self, way: str, message: bytes, on_part: Callable[[], None]) -> float:
+        """Returns when the message will have left, behind earlier ones. `on_part` is called when each frame but the last arrives."""
+        speed, now = self._node.bytes_per_second, time.monotonic()
+        if speed == math.inf:
+            return 0
+        start = max(self._free_at[way], now)
+        for sent_bytes in range(FRAME_BYTES, len(message), FRAME_BYTES):
+            self._loop.call_at(start + sent_bytes / speed + self._node.hop_seconds, on_part)
+        self._free_at[way] = start + (len(message) + 1) / speed
+        return self._free_at[way] - now
 
     def _is_lost(self) -> bool:
         if self.forgotten == "reset":
@@ -180,6 +202,7 @@ class VirtualTestCase(unittest.TestCase):
         self.enterContext(mock.patch("time.monotonic", lambda: self.time.now))
         self.suspended = 0.0  # The wall clock has counted these seconds, and the monotonic one has not.
         self.enterContext(mock.patch("time.time", lambda: self.time.now + self.suspended))
+        self.random = self.enterContext(mock.patch("random.random", return_value=0.0))
         self.enterContext(mock.patch("quorate._grpc.resolve", return_value=["unused"]))
         self.enterContext(mock.patch("quorate._grpc.connect", self.accept))
         self.enterContext(self.assertNoLogs("asyncio", "ERROR"))

@@ -1,6 +1,7 @@
 """One request to one node."""
 
 import asyncio
+import math
 from dataclasses import dataclass
 from typing import Literal
 
@@ -14,6 +15,9 @@ from ._windows import Windows
 #: All but the last four are also the names of the fields in the messages of a pipeline.
 Operation = Literal["get", "put", "delete", "increment", "update_set", "query", "scan", "changes", "topology"]
 
+#: These are calls of their own. They may wait at their node for long, and so do not count towards the limit of its stream.
+UNARY_OPERATIONS = frozenset({"query", "scan", "changes", "topology"})
+
 
 @dataclass(slots=True, eq=False)
 class Attempt:
@@ -24,9 +28,14 @@ class Attempt:
     deadline: float
     since: float  #: When the attempt was queued, and once it is sent, when that was.
     pulse: Pulse  #: This belongs to the stream that the attempt waits for, or was sent on.
+    began: float  #: When its call began.
     only_boot: int | None = None  #: If this is set, the attempt is not sent to a node that has restarted since.
     boot: int | None = None  #: The boot of the node that the attempt was sent to. It is None until then.
     review_at: float = 0.0  #: From this time on, the waiter is woken if the pulse is troubled or the attempt is overdue.
+    overdue_at: float = math.inf  #: This is set when a get, a query or a write with a window is sent.
+    bypasses_limit: bool = False
+    number: int = 0  #: The limit of its stream knows it by this number and size. The number is 0 if it does not count.
+    size: int = 0
     result: Message | QuorateError | None = None
     waiter: asyncio.Future[None] | None = None
     windows: Windows | None = None  #: This is set if the attempt may write a latest value or a set.

@@ -3,14 +3,16 @@
 import asyncio
 import math
 import os
+import random
 import time
+from collections.abc import Awaitable
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from google.protobuf.message import Message
 
 from . import _messages as pb
-from ._attempt import Attempt, Operation
+from ._attempt import UNARY_OPERATIONS, Attempt, Operation
 from ._errors import QuorateError
 from ._keys import BucketKey, key_text
 from ._node import Node
@@ -19,7 +21,7 @@ from ._retry import REDIRECTS, Decision, Failure, Next, Situation, decide
 from ._ring import BucketType
 from ._router import Route, Router
 from ._ticker import PATIENCE_SECONDS, TICK_SECONDS, is_overdue
-from ._windows import Windows
+from ._windows import BYTES_PER_MILLI, Windows
 
 MIN_REDIRECTS = 2  #: A call may be redirected once for each further owner, or this often if the client knows fewer owners.
 _WRITES = (pb.PutRequest, pb.DeleteRequest, pb.IncrementRequest, pb.UpdateSetRequest)
@@ -36,6 +38,7 @@ class Target:
     deadline: float
     options: Options
     majority: bool = False  #: The calls need at least a majority of the owners, whatever consistency the options name.
+    urgent: bool = False  #: The calls belong to a lease, and wait for no others.
     shared_attempts: list[Attempt] | None = None  #: This is set if several callers share the request, and collects its attempts.
 
     @property
@@ -75,6 +78,7 @@ class Call(Generic[Response]):
         self.answered_by: Node | None = None
         self._request = request
         self._retries = retries
+        self._began = time.monotonic()
         self._attempts: list[Attempt] = []  # There is one for each node in `tried`.
         self._unsent_moves = 0
         self._moved_free_at: float | None = None
@@ -91,15 +95,29 @@ class Call(Generic[Response]):
         """An attempt that has moved before it was sent counts once. `tried` has both nodes, so that the call avoids the one it has left."""
         return len(self.tried) - self._unsent_moves
 
-    async def run(self, router: Router, first: Node | None = None) -> Response:
-        """Returns the response, or raises QuorateError. If `first` is given, that node is asked before all others."""
+    def run(self, router: Router, first: Node | None = None) -> Awaitable[Response]:
+        """Gives the response, or raises QuorateError. If `first` is given, that node is asked before all others."""
+        return self._run(router, first) if len(self.encoded) < BYTES_PER_MILLI else self._run_counted(router, first)
+
+    async def _run_counted(self, router: Router, first: Node | None) -> Response:
+        size = len(self.encoded)
+        router.state.request_bytes += size
+        try:
+            return await self._run(router, first)
+        finally:
+            router.state.request_bytes -= size
+
+    async def _run(self, router: Router, first: Node | None) -> Response:
         router.state.budget.earn()
         node = first or router.fit_first_owner(self.target.bucket, self.target.key) or router.choose(self._route())
         error = None
         windows = self._new_windows(router)
         unrepeatable = isinstance(self._request, _WRITES) and self._is_unrepeatable(router)
         while node and not router.state.client.closed:
-            attempt = Attempt(self.operation, self.encoded, self.target.deadline, time.monotonic(), node.pulse, self._only_boot)
+            attempt = Attempt(
+                self.operation, self.encoded, self.target.deadline, time.monotonic(), node.pulse, self._began, self._only_boot
+            )
+            attempt.bypasses_limit = self.target.urgent or self.operation in UNARY_OPERATIONS
             attempt.windows = windows
             attempt.cautious = unrepeatable
             if self._moved_free_at is not None:
@@ -130,7 +148,7 @@ class Call(Generic[Response]):
                     error = earlier
                 elif isinstance(self._request, _WRITES):
                     self._renew_request_id(self._request)
-                    return await self.run(router)
+                    return await self._run(router, None)
         if router.state.client.closed:
             error = QuorateError("CLIENT_CLOSED", "the client is closed")
         else:
@@ -196,7 +214,8 @@ class Call(Generic[Response]):
         sent = attempt.boot is not None
         # A node whose success came too late can serve a write with a window again.
         may_return = attempt.until != 0 and self._hedged is not None and self._hedged[1].result is not None
-        better = router.better(self._route(), attempt.pulse, untried=sent and not may_return)
+        may_leave = not sent or attempt.pulse.stalled
+        better = router.better(self._route(), attempt.pulse, untried=sent and not may_return) if may_leave else None
         if not sent and self._only_boot is None:
             if better:
                 attempt.end(QuorateError("INTERRUPTED", "the call has moved to another node"))
@@ -210,10 +229,9 @@ class Call(Generic[Response]):
             attempt.review_at = min(attempt.review_at, due_at)
             return None
         if better is None and not self._was_hedged() and is_overdue(attempt, now):
-            # A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
             other = router.choose(self._route())
             better = None if other in self.tried else other
-        free = attempt.pulse.brings_nothing(now) and self._may_move_free(better)
+        free = attempt.pulse.silent and self._may_move_free(better)
         if better is None or not (free or router.state.budget.available):
             if not attempt.pulse.silent and attempt.pulse.ping_open:
                 attempt.review_at = min(attempt.review_at, attempt.pulse.silent_at)
@@ -230,7 +248,7 @@ class Call(Generic[Response]):
         return better
 
     def _patience_seconds(self, router: Router, attempt: Attempt) -> float:
-        """How long an attempt that was sent has the call to itself, although its node is troubled."""
+        """How long an attempt that was sent has the call to itself, although its node has stalled."""
         request = self._request
         earlier = self._hedged[1].result if self._hedged else None
         # After a final failure of the earlier attempt, the call only waits to learn its outcome.
@@ -355,7 +373,7 @@ class Call(Generic[Response]):
         earlier = self._hedged[1]
         if isinstance(earlier.result, QuorateError):
             return earlier.result.reason == "CONNECTION_LOST"
-        return earlier.pulse.brings_nothing(time.monotonic())
+        return earlier.pulse.silent
 
     def _decide_and_pay(self, router: Router, failed: Node, failure: Failure) -> Decision:
         lost = failure.reason == "CONNECTION_LOST"
@@ -366,6 +384,17 @@ class Call(Generic[Response]):
         if decision.costs_budget:
             self._pay(router, free=free)
         return decision
+
+    def _pause_seconds(self, decision: Decision, failed_at: float) -> float:
+        if decision.next not in (Next.ANY_NODE, Next.SAME_BOOT):
+            return 0
+        delay = decision.delay_seconds
+        spare = (self.target.deadline - failed_at - delay) / 2
+        # A node waits only a second for the next window. After a longer one, an earlier repetition would get a time from the future.
+        last = self._attempts[-1]
+        excess = last.windows.excess_seconds(failed_at - last.since) if last.windows and last.until else 0
+        # At random, so that a refused batch does not return all at once.
+        return max(delay + random.random() * min(delay, spare), min(excess, spare))
 
     async def _retry(self, router: Router, failed: Node, failure: Failure) -> Node | None:
         """Returns the node for the next attempt when that is due, or None if the call ends."""
@@ -379,8 +408,8 @@ class Call(Generic[Response]):
             if self._earlier_has_won() or router.state.client.closed:
                 return None
             decision = self._decide_and_pay(router, failed, failure)
-        if decision.delay_seconds:
-            until = failed_at + decision.delay_seconds
+        if pause_seconds := self._pause_seconds(decision, failed_at):
+            until = failed_at + pause_seconds
             if self._hedged:
                 await self._wait_for_earlier(self._hedged[1], until)
             if not self._earlier_has_won():

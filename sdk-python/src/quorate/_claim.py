@@ -40,7 +40,7 @@ class Claim:
 
     def __init__(self, sessions: Sessions, new_target: Callable[[], Target], ttl: float, holder: str) -> None:
         self.sessions = sessions
-        self.new_target = new_target
+        self.new_target: Callable[[], Target] = lambda: dataclasses.replace(new_target(), urgent=True)
         self.ttl = ttl
         self.stored_ttl = max(ttl, min(ttl + SKEW_MARGIN_SECONDS, MAX_LIFE_SECONDS))
         self.fence = 0

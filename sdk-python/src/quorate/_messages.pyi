@@ -491,7 +491,7 @@ class PipelineRequest(_message.Message):
     def __init__(self, operations: _Optional[_Iterable[_Union[PipelineRequest.Operation, _Mapping]]] = ...) -> None: ...
 
 class PipelineResponse(_message.Message):
-    __slots__ = ("greeting", "outcomes", "load", "epoch", "share", "pong", "time_millis", "lead_millis")
+    __slots__ = ("greeting", "outcomes", "load", "epoch", "share", "pong", "time_millis", "lead_millis", "backlog")
     class Greeting(_message.Message):
         __slots__ = ("node", "boot", "cluster_id", "epoch", "loops", "loop", "pings")
         NODE_FIELD_NUMBER: _ClassVar[int]
@@ -534,6 +534,7 @@ class PipelineResponse(_message.Message):
     PONG_FIELD_NUMBER: _ClassVar[int]
     TIME_MILLIS_FIELD_NUMBER: _ClassVar[int]
     LEAD_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    BACKLOG_FIELD_NUMBER: _ClassVar[int]
     greeting: PipelineResponse.Greeting
     outcomes: _containers.RepeatedCompositeFieldContainer[PipelineResponse.Outcome]
     load: int
@@ -542,7 +543,8 @@ class PipelineResponse(_message.Message):
     pong: bool
     time_millis: int
     lead_millis: int
-    def __init__(self, greeting: _Optional[_Union[PipelineResponse.Greeting, _Mapping]] = ..., outcomes: _Optional[_Iterable[_Union[PipelineResponse.Outcome, _Mapping]]] = ..., load: _Optional[int] = ..., epoch: _Optional[int] = ..., share: _Optional[int] = ..., pong: _Optional[bool] = ..., time_millis: _Optional[int] = ..., lead_millis: _Optional[int] = ...) -> None: ...
+    backlog: bool
+    def __init__(self, greeting: _Optional[_Union[PipelineResponse.Greeting, _Mapping]] = ..., outcomes: _Optional[_Iterable[_Union[PipelineResponse.Outcome, _Mapping]]] = ..., load: _Optional[int] = ..., epoch: _Optional[int] = ..., share: _Optional[int] = ..., pong: _Optional[bool] = ..., time_millis: _Optional[int] = ..., lead_millis: _Optional[int] = ..., backlog: _Optional[bool] = ...) -> None: ...
 
 class MergedValue(_message.Message):
     __slots__ = ("kind", "entries")

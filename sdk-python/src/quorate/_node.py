@@ -16,7 +16,7 @@ from ._state import ProcessState
 from ._tasks import Tasks
 from ._ticker import Ticker
 
-MAX_QUEUED = 4096
+MAX_QUEUED = 65_536
 CONNECT_TIMEOUT_SECONDS = 20.0
 RECONNECT_INTERVAL_SECONDS = 1.0
 MAX_REPLACE_INTERVAL_SECONDS = 30.0
@@ -64,12 +64,17 @@ class Node:
 
     def send(self, attempt: Attempt) -> None:
         """Queues an attempt. Those of one turn of the event loop share a message, unless they are many."""
-        if len(self._queue) >= MAX_QUEUED:
+        while self._queue and self._queue[0].result is not None:
+            self._queue.popleft()
+        if len(self._queue) >= MAX_QUEUED and not attempt.bypasses_limit:
             self._state.client.counters["queue_full"] += 1
             self._schedule_flush()  # This notices a stream that has stalled.
             attempt.end(QuorateError("OVERLOADED", f"{MAX_QUEUED} calls of this client wait for {self.address}; make fewer at once"))
             return
-        self._queue.append(attempt)
+        if attempt.bypasses_limit:
+            self._queue.appendleft(attempt)
+        else:
+            self._queue.append(attempt)
         if not self._current:
             self._open()
         elif len(self._queue) == MANY_OPERATIONS:
@@ -100,7 +105,7 @@ class Node:
     def replace_if_silent(self) -> None:
         """Opens a connection beside one that the network may have forgotten. A node that is only paused still answers on the old one."""
         now = time.monotonic()
-        if self._current is None or self._opening or not self.pulse.brings_nothing(now):
+        if self._current is None or self._opening or not self.pulse.silent:
             return
         new_silence = self._current.answered.monotonic > self._replaced_at
         if now < (self._reconnect_at if new_silence else self._replaced_at + self._replace_interval_seconds):
@@ -134,13 +139,12 @@ class Node:
             self._schedule_flush()
             return
         # Sending at once empties the queue, which would otherwise reconnect forever to a node that greets and hangs up.
-        pipeline.send(self._queue, self._state.ring.cluster_id)
+        pipeline.send(self._queue, self._state)
 
     def on_answer(self, epoch: int) -> None:
         if self._holding:
             self._send_queued()  # By its next turn, a blocked event loop could be in doubt again.
-        elif self._opening:
-            self._schedule_flush()  # The lag for which attempts were held back may be over.
+        self._schedule_flush()  # The limit may have room, or the lag for which attempts were held back may be over.
         if epoch > self._state.ring.epoch:
             self._refresh_ring(self)
 
@@ -177,7 +181,7 @@ class Node:
         if not self._queue or not (pipeline := self._ready_pipeline()):
             return
         held = self._take_cautious() if pipeline.in_doubt else ()
-        pipeline.send(self._queue, self._state.ring.cluster_id)
+        pipeline.send(self._queue, self._state)
         if held:
             self._queue.extendleft(reversed(held))
             self._holding = True

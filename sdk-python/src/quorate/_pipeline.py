@@ -15,11 +15,14 @@ from ._attempt import Attempt, Operation
 from ._batch import encode_operation
 from ._credentials import Credentials
 from ._errors import QuorateError, from_status, from_transport, from_unary_call
+from ._limit import SendLimit
 from ._moment import Moment
 from ._order import FULL_SHARE
-from ._pulse import Pulse
+from ._pulse import PING_INTERVAL_SECONDS, Pulse
+from ._state import ProcessState
 from ._tasks import Tasks
-from ._ticker import Ticker
+from ._ticker import PATIENCE_SECONDS, Ticker
+from ._windows import transfer_millis
 
 NEXT_ADDRESS_SECONDS = 1
 RETIRED_GRACE_SECONDS = 1
@@ -27,7 +30,6 @@ TRUST_SECONDS = 1.0
 STALL_SECONDS = grpc.PING_AFTER_SECONDS + grpc.PING_TIMEOUT_SECONDS
 MAX_BATCH_OPERATIONS = 1024
 MAX_BATCH_BYTES = 1 << 20
-LONGEST_BACKLOG_MILLIS = 4000  #: A node may need a millisecond for each unanswered operation of a stream, up to this time.
 
 _PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
 # Without this, a node that limps would send the client away with refusals, as it does with clients that do not know shares.
@@ -71,7 +73,8 @@ class Pipeline:
         self._boot = 0
         self._cluster_id = ""
         self._ids = itertools.count(1)
-        self._unanswered: dict[int, Attempt] = {}  # Flow control bounds their number.
+        self._unanswered: dict[int, Attempt] = {}  # The limit and flow control bound their number.
+        self._limit = SendLimit()
         self._unary_calls = 0
         self._connected = False
         self._greeted = False
@@ -110,14 +113,21 @@ class Pipeline:
         self._close(cause)
         return cause
 
-    def send(self, queue: deque[Attempt], cluster_id: str) -> None:
-        """Takes attempts from the queue until it is empty, or flow control stops the stream."""
+    def send(self, queue: deque[Attempt], state: ProcessState) -> None:
+        """Takes attempts from the queue until it is empty, or the limit or flow control stops the stream."""
+        now = time.monotonic()
         if not self._unanswered:
-            self._silent_since = time.monotonic()
+            self._silent_since = now
+        self._limit.advance(now, self.pulse.round_trip_seconds)
         while queue and not self._stream.unsent:
-            batch = self._next_batch(queue, cluster_id)
-            if batch:
-                self._connection.send(self._stream, batch)
+            batch = self._take_batch(queue, state.ring.cluster_id, now)
+            if not batch:
+                break
+            if message := self._encode(batch, state, now):
+                self._connection.send(self._stream, message)
+        if queue and not self._stream.unsent:
+            # A pong tells whether the calls that count are a backlog. While pongs make room, each is followed by the next ping at once.
+            self.pulse.ping(now, 0 if self.pulse.backlog is False else PING_INTERVAL_SECONDS)
 
     def retire(self) -> None:
         """Closes the connection as soon as the attempts under way have their answers, or are out of time."""
@@ -157,6 +167,7 @@ class Pipeline:
         try:
             async with asyncio.timeout(greeting_seconds) as self._connect_timeout:
                 self._connection = await grpc.connect(self._address, ip, tls, self._events.on_change)
+                self._connection.on_data = self._heard
                 self._connected = True
                 self._opened_at = time.monotonic()
                 self._stream = self._connection.open(_PIPELINE_METHOD, [*self._metadata, _ROUTES_BY_SHARE], self._receive)
@@ -166,31 +177,58 @@ class Pipeline:
         except (OSError, grpc.RpcError) as error:
             return error
 
-    def _next_batch(self, queue: deque[Attempt], cluster_id: str) -> bytes:
-        operations: list[bytes] = []
+    def _take_batch(self, queue: deque[Attempt], cluster_id: str, now: float) -> list[Attempt]:
+        """Once the oldest has used half of its timeout, the newest goes first. Otherwise each would leave just before its deadline."""
+        batch: list[Attempt] = []
         batch_bytes = 0
-        now = time.monotonic()
-        while queue and len(operations) < MAX_BATCH_OPERATIONS and batch_bytes < MAX_BATCH_BYTES:
-            attempt = queue.popleft()
-            if cluster_id and cluster_id != self._cluster_id:
-                problem = f"{self._address} belongs to cluster {self._cluster_id}, not to {cluster_id}"
-                attempt.end(
-                    QuorateError("CLUSTER_MISMATCH", f"{problem}; check the address, or make a new client if the cluster was replaced")
-                )
-            elif attempt.only_boot not in (None, self._boot):
-                attempt.end(QuorateError("CONNECT_FAILED", f"{self._address} has restarted"))
-            elif attempt.windows and attempt.windows.succeeded:
-                attempt.end(QuorateError("INTERRUPTED", "an earlier attempt has succeeded"))
-            if attempt.result is not None:
-                continue
+        while queue and len(batch) < MAX_BATCH_OPERATIONS and batch_bytes < MAX_BATCH_BYTES:
+            attempt = queue[0]
+            newest_first = now - attempt.began > attempt.deadline - now and attempt.result is None and not attempt.bypasses_limit
+            if newest_first:
+                attempt = queue[-1]
+            if cluster_id != self._cluster_id or attempt.only_boot is not None or attempt.windows:
+                self._end_if_unsendable(attempt, cluster_id)
+            if attempt.result is None:
+                attempt.size = len(attempt.request)
+                if not attempt.bypasses_limit:
+                    if not self._limit.fits(attempt.size):
+                        break
+                    attempt.number = self._limit.sent(attempt.size)
+                batch.append(attempt)
+                batch_bytes += attempt.size
+            if newest_first:
+                queue.pop()
+            else:
+                queue.popleft()
+        return batch
 
+    def _end_if_unsendable(self, attempt: Attempt, cluster_id: str) -> None:
+        if cluster_id and cluster_id != self._cluster_id:
+            problem = f"{self._address} belongs to cluster {self._cluster_id}, not to {cluster_id}"
+            attempt.end(QuorateError("CLUSTER_MISMATCH", f"{problem}; check the address, or make a new client if the cluster was replaced"))
+        elif attempt.only_boot not in (None, self._boot):
+            attempt.end(QuorateError("CONNECT_FAILED", f"{self._address} has restarted"))
+        elif attempt.windows and attempt.windows.succeeded:
+            attempt.end(QuorateError("INTERRUPTED", "an earlier attempt has succeeded"))
+
+    def _encode(self, batch: list[Attempt], state: ProcessState, now: float) -> bytes:
+        """Returns the message of these attempts, and starts the unary calls among them."""
+        operations: list[bytes] = []
+        overdue_at = now + PATIENCE_SECONDS + self.pulse.round_trip_seconds
+        delay_millis = None
+        for attempt in batch:
             attempt.boot = self._boot
             attempt.since = now
             if attempt.windows and self._time_millis:
-                node_millis, backlog_millis = self._node_millis(now), min(len(self._unanswered), LONGEST_BACKLOG_MILLIS)
-                attempt.request += attempt.windows.open(node_millis + backlog_millis)
-                attempt.extra_millis = attempt.windows.extra_millis(node_millis, backlog_millis)
+                if delay_millis is None:
+                    transfer = transfer_millis(sum(each.size for each in batch), state.request_bytes, len(state.ring.members))
+                    delay_millis = int(1000 * self.pulse.round_trip_seconds) + transfer
+                attempt.request += attempt.windows.open(self._node_millis(now), delay_millis)
+                attempt.extra_millis = attempt.windows.extra_millis(delay_millis)
                 attempt.until = attempt.windows.until
+                attempt.overdue_at = now + PATIENCE_SECONDS + attempt.extra_millis / 1000
+            elif attempt.operation in ("get", "query"):
+                attempt.overdue_at = overdue_at  # A page of a scan or a watch takes long at a healthy node too.
             if attempt.operation in _UNARY_METHODS:
                 self._unary_calls += 1
                 self._tasks.spawn(self._call_unary(attempt))
@@ -198,8 +236,13 @@ class Pipeline:
                 operation_id = next(self._ids)
                 self._unanswered[operation_id] = attempt
                 operations.append(encode_operation(operation_id, int(1000 * (attempt.deadline - now)), attempt.operation, attempt.request))
-                batch_bytes += len(attempt.request)
         return b"".join(operations)
+
+    def _heard(self) -> None:
+        was_silent = self.pulse.silent
+        self.pulse.heard(time.monotonic())
+        if was_silent and self.pulse.ping_open:
+            self._ticker.time_ping(self.pulse)
 
     def _node_millis(self, now: float) -> int:
         """The time that the node would give a write now, as far as its last message tells."""
@@ -209,13 +252,16 @@ class Pipeline:
     def _receive(self, message: bytes) -> None:
         response = pb.PipelineResponse.FromString(message)
         now = time.monotonic()
-        self.pulse.heard(now)
+        self._heard()
+        self._limit.advance(now, self.pulse.round_trip_seconds)
         self._time_millis, self._lead_millis, self._told_at = response.time_millis, response.lead_millis, now
         self.pulse.share = response.share if response.HasField("share") else FULL_SHARE
         if self._is_sign_of_life(response):
             self.answered, self.doubted = Moment.now(), False
         if response.pong:
-            self.pulse.ponged(self._ticker.looked_at, now)
+            self.pulse.ponged(self._ticker.looked_at, now, backlog=response.backlog if response.HasField("backlog") else None)
+            if self.pulse.backlog is False:
+                self._limit.release()
         if response.outcomes:
             self._silent_since = now
         if response.HasField("greeting"):
@@ -227,7 +273,10 @@ class Pipeline:
             attempt = self._unanswered.get(operation_id)
             if attempt is None:
                 continue
-            if outcome.HasField(attempt.operation):
+            succeeded = outcome.HasField(attempt.operation)
+            if attempt.number:
+                self._limit.answered(attempt.number, attempt.size, succeeded=succeeded)
+            if succeeded:
                 attempt.end(getattr(outcome, attempt.operation))
             else:
                 self._fail(attempt, from_status(self._address, outcome.error))
@@ -264,6 +313,7 @@ class Pipeline:
     def _send_ping(self) -> None:
         if not self._stream.ended.done():
             self._pinged = Moment.now()
+            self._limit.pinged()
             self._connection.send(self._stream, b"")
             self._ticker.time_ping(self.pulse)
 
@@ -272,7 +322,7 @@ class Pipeline:
         try:
             response = await self._connection.unary(method, self._metadata, attempt.request, attempt.deadline - time.monotonic())
             attempt.end(response_type.FromString(response))
-            self.pulse.heard(time.monotonic())
+            self._heard()
         except TimeoutError:
             attempt.end(QuorateError("DEADLINE", f"{self._address} has not answered in time"))
         except (grpc.RpcError, DecodeError) as error:

@@ -22,13 +22,15 @@ class Pulse:
         self.lag_millis = 0.0  #: This is infinite while the node is silent.
         self.share = FULL_SHARE
         self.ping_open = False
+        self.backlog: bool | None = None  #: The last pong has said this. Nodes up to release 1.3.0 do not tell.
+        self.round_trip_seconds = 0.0  #: This is the time of the quickest ping.
         self.overloaded_at = -math.inf
         self._send_ping: Callable[[], None] | None = None
         self._heard_at = -math.inf
-        self._silent_seconds = 0.0
+        self._silent_seconds = 0.0  # For so long beyond the round trip, no byte has come although a message is owed.
         self._pinged_at = -math.inf
         self._last_seconds = 0.0
-        self._lowest_seconds = 0.0
+        self._last_pinged_at = -math.inf  # This is of the last ping that has its pong.
         self._has_pong = False
 
     @property
@@ -37,22 +39,23 @@ class Pulse:
 
     @property
     def silent(self) -> bool:
-        """Whether the node has left a ping unanswered for half a second, or without pings all calls."""
+        """Whether no byte has come for half a second while a ping is open, or without pings while a call waits."""
         return self.lag_millis == math.inf
 
     @property
     def troubled(self) -> bool:
-        """Whether a call that waits here may be better off at another node."""
+        """Whether an unsent call may be better off at another node."""
         return self.lagging or self.share == 0
 
     @property
-    def silent_at(self) -> float:
-        """When the node counts as silent if the last ping gets no answer."""
-        return self._pinged_at + self._lowest_seconds + SILENCE_SECONDS
+    def stalled(self) -> bool:
+        """Whether a sent call may need another attempt. Lag alone is no reason, since it may be the client's own queue on a slow line."""
+        return 1000 * self._silent_seconds > LAG_FLOOR_MILLIS or self.share == 0
 
-    def brings_nothing(self, now: float) -> bool:
-        """A busy node may owe a pong for long while it answers earlier operations. This one has sent nothing at all."""
-        return self.silent and now - self._heard_at >= SILENCE_SECONDS
+    @property
+    def silent_at(self) -> float:
+        """When the node counts as silent if nothing more comes."""
+        return max(self._pinged_at, self._heard_at) + self.round_trip_seconds + SILENCE_SECONDS
 
     def takes_free_moves(self, now: float) -> bool:
         return not self.silent and now - self.overloaded_at >= OVERLOAD_SECONDS
@@ -60,7 +63,7 @@ class Pulse:
     def start_pings(self, send_ping: Callable[[], None], greeting_seconds: float, now: float) -> None:
         """The first ping finds the distance of the node. Until its pong, the time that the greeting took stands in for that."""
         self._send_ping = send_ping
-        self._lowest_seconds = greeting_seconds
+        self.round_trip_seconds = greeting_seconds
         self.ping(now)
 
     def ping(self, now: float, interval_seconds: float = PING_INTERVAL_SECONDS) -> None:
@@ -71,20 +74,26 @@ class Pulse:
             self._send_ping()
 
     def heard(self, now: float) -> None:
+        """Bytes have come. They end a silence but no ping, since they may have left the node long before it."""
         self._heard_at = now
+        self._silent_seconds = 0.0
         if self._send_ping is None:
-            self._silent_seconds = self.lag_millis = 0.0
+            self.lag_millis = 0.0
+        elif self.lag_millis == math.inf:
+            self.lag_millis = 1000 * (now - self._pinged_at - self.round_trip_seconds)
 
-    def ponged(self, looked_at: float, now: float) -> None:
+    def ponged(self, looked_at: float, now: float, *, backlog: bool | None) -> None:
         if not self.ping_open:
             return
+        self.backlog = backlog
+        self._last_pinged_at = self._pinged_at
         # The lowest time uses the real clock. If it were too low, a distant node would have a lag for good.
         seconds = now - self._pinged_at
-        self._lowest_seconds = min(seconds, self._lowest_seconds) if self._has_pong else seconds
+        self.round_trip_seconds = min(seconds, self.round_trip_seconds) if self._has_pong else seconds
         self._last_seconds = looked_at - self._pinged_at
         self._has_pong = True
         self.ping_open = False
-        self.lag_millis = 1000 * max(0.0, self._last_seconds - self._lowest_seconds)
+        self.lag_millis = 1000 * max(0.0, self._last_seconds - self.round_trip_seconds)
 
     def awaited(self, seconds: float, looked_at: float, now: float) -> None:
         """Notes that a call has waited here for so many more seconds."""
@@ -95,15 +104,20 @@ class Pulse:
         elif self.lagging or self._heard_at + PING_AFTER_SECONDS <= looked_at:
             self.ping(now)
 
-    def overdue(self, sent_at: float) -> None:
-        """A get is about to be hedged. No call may be left to wait here then, so a node without pings is judged now."""
-        if self._send_ping is None and self._heard_at <= sent_at:
-            self.lag_millis = math.inf
+    def is_prompt(self, sent_at: float, overdue_at: float, now: float) -> bool:
+        """Whether a ping shows that neither the line nor a queue holds up an overdue call. This sends the ping that finds that out."""
+        if self._send_ping is None:
+            return self._heard_at > sent_at
+        prompt = overdue_at - self._last_pinged_at <= PING_INTERVAL_SECONDS and not self.backlog and not self.lagging
+        if not prompt:
+            self.ping(now)
+        return prompt
 
     def age_ping(self, looked_at: float) -> None:
         if self.ping_open:
-            overdue = looked_at - self._pinged_at - self._lowest_seconds
-            self.lag_millis = math.inf if overdue >= SILENCE_SECONDS else max(self.lag_millis, 1000 * overdue)
+            overdue = looked_at - self._pinged_at - self.round_trip_seconds
+            self._silent_seconds = min(overdue, looked_at - self._heard_at - self.round_trip_seconds)
+            self.lag_millis = math.inf if self._silent_seconds >= SILENCE_SECONDS else max(self.lag_millis, 1000 * overdue)
 
     def stop_pings(self) -> None:
         self._send_ping = None

@@ -7,7 +7,6 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 
 from ._call import Target
-from ._node import MAX_QUEUED
 
 
 @dataclass
@@ -22,6 +21,9 @@ class _Line:
     callers: int = 0
 
 
+MAX_CALLERS = 4096
+
+
 class Searches:
     """Belongs to one event loop. Unlike a lane, it lets all that are done go at once, so that a busy client's line empties."""
 
@@ -34,9 +36,9 @@ class Searches:
         """Calls `fetch` with the deadline, if there is one to call, and returns after the earlier calls for the bucket."""
         if fetch is None and target.bucket not in self._lines:
             return
-        if self._callers >= MAX_QUEUED:
+        if self._callers >= MAX_CALLERS:
             self._counters["queue_full"] += 1
-            raise target.error("OVERLOADED", f"{MAX_QUEUED} calls of this client wait for the list of buckets; make fewer at once")
+            raise target.error("OVERLOADED", f"{MAX_CALLERS} calls of this client wait for the list of buckets; make fewer at once")
         self._callers += 1
         line = self._lines.setdefault(target.bucket, _Line())
         search = _Search()

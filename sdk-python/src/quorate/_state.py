@@ -38,6 +38,7 @@ class ProcessState:
         self.client = client
         self.ring = Ring(pb.Topology(), client.seeds, client.datacenter)
         self.budget = RetryBudget()
+        self.request_bytes = 0  #: The requests of the calls that have not ended have this size, without the small ones.
         self.lanes = Lanes()
         self.contexts = RecentKeys[bytes](client.counters, "contexts_forgotten")
         self.writer = Writer(client.writer, client.counters, inherited=client.made_in != this_process())

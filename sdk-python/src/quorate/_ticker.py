@@ -9,13 +9,13 @@ from ._attempt import Attempt
 from ._pulse import PING_AFTER_SECONDS, Pulse
 
 TICK_SECONDS = PING_AFTER_SECONDS
-PATIENCE_SECONDS = 0.5  #: A get waits this long for a healthy node, and a write that may be repeated for a troubled one.
+PATIENCE_SECONDS = 0.5  #: A get waits this long for a healthy node, and a write that may be repeated for a stalled one.
 MAX_STEP_SECONDS = 0.05  #: A tick that a blocked event loop has delayed adds at most this to the silence of a node.
 
 
 def is_overdue(attempt: Attempt, now: float) -> bool:
-    """Only a get or a query can be overdue, since a page of a scan or a watch takes long at a healthy node too."""
-    return attempt.operation in ("get", "query") and now - attempt.since >= PATIENCE_SECONDS
+    """Whether the attempt has taken too long at a node that answers pings at once. The event loop of its key may hang, or a replica."""
+    return attempt.overdue_at <= now and attempt.pulse.is_prompt(attempt.since, attempt.overdue_at, now)
 
 
 def _waits_from(attempt: Attempt) -> float:
@@ -78,9 +78,7 @@ class Ticker:
 
         troubled = {pulse for pulse in awaited if pulse.troubled}
         for attempt in self._waiting:
-            if attempt.boot is not None and is_overdue(attempt, due_at):
-                attempt.pulse.overdue(attempt.since)
-            if attempt.deadline <= now or (attempt.review_at <= now and (attempt.pulse in troubled or is_overdue(attempt, due_at))):
+            if attempt.deadline <= now or (attempt.review_at <= now and (attempt.pulse in troubled or is_overdue(attempt, now))):
                 attempt.wake()
 
         self._pinging = {pulse for pulse in self._pinging if pulse.ping_open and not pulse.silent}
