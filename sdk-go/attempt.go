@@ -108,6 +108,11 @@ func (a *attempt) isStranded(now time.Duration) bool {
 	return stream != nil && stream != a.node.pulse.Load() && stream.ails(now)
 }
 
+// becomeOverdueAsRead is for an attempt that has just been sent. It leaves a second one half of a short timeout.
+func (a *attempt) becomeOverdueAsRead(roundTrip time.Duration) {
+	a.overdueAt.Store(a.sentAt.Load() + int64(min(patience, a.deadline.Sub(a.sentTime())/2)+roundTrip))
+}
+
 // isOverdue reports whether the attempt has taken too long at a node that answers pings at once. The event loop
 // of its key may hang, or a replica, and another coordinator may get around that.
 func (a *attempt) isOverdue(now time.Duration) bool {

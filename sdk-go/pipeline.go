@@ -155,9 +155,9 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 	endOfPatience := time.Duration(a.sentAt.Load()) + patience
 	switch a.request.(type) {
 	case *kvpb.GetRequest:
-		a.overdueAt.Store(int64(endOfPatience + roundTrip))
+		a.becomeOverdueAsRead(roundTrip)
 	case *kvpb.QueryRequest:
-		a.overdueAt.Store(int64(endOfPatience + roundTrip))
+		a.becomeOverdueAsRead(roundTrip)
 		p.invoke(p.lastID, a, queryMethod, &kvpb.QueryResponse{})
 		return true
 	case *kvpb.ChangesRequest:

@@ -130,15 +130,7 @@ func TestAWaitEndsOnTimeWheneverTheNodeRousesItsCalls(t *testing.T) {
 					f.pass(pause)
 					f.nodes[0].takes(time.Hour)
 					f.client.config.Timeout = timeout
-					began := time.Now()
-					_, err := f.client.Bucket(typeSiblings).Read(t.Context(), "key")
-					expectEqual(t, time.Since(began), min(patience, timeout))
-					if timeout < patience {
-						expectRefusal(t, err, ReasonDeadline)
-						f.expectSeen("0", "0")
-						return
-					}
-					noError(t, err)
+					expectEqual(t, f.get(), min(patience, timeout/2))
 					f.expectSeen("0", "0", "1")
 				})
 			})
