@@ -14,6 +14,7 @@ import dev.quorate.simulation.plan.PausePlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.RegisterPlans;
+import dev.quorate.simulation.plan.SlowLinePlans;
 import dev.quorate.simulation.plan.SnapshotPlans;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.SimLoops;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfChanges.class,
             SimCommand.OfLinearizable.class,
             SimCommand.OfLimping.class,
+            SimCommand.OfSlowLines.class,
             SimCommand.OfPauses.class,
             SimCommand.OfAbsences.class,
             SimCommand.OfGivingUp.class,
@@ -215,6 +217,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return LimpingPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim slow-lines}. */
+    @Command(
+            name = "slow-lines",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run a client behind a slow line, and check that its calls are sent once and succeed.")
+    static final class OfSlowLines extends SweepCommand {
+        OfSlowLines() {
+            super("sim slow-lines", List.of("write_windows_", "sim_routed_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return SlowLinePlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return SlowLinePlans.plan(seed, mostLoops);
         }
     }
 

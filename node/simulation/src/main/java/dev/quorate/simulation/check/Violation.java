@@ -16,6 +16,9 @@ public record Violation(String invariant, String key, String text) {
     /** A call failed or was slow, although a majority of its key's owners was fit. */
     public static final String PROGRESS = "progress";
 
+    /** A client repeated a call to a healthy cluster, or sent a node that refuses calls more than the least limit. */
+    public static final String EXTRA_WORK = "extra work";
+
     /** The pages of a query gave keys out of order, twice or beyond their range, or did not advance. */
     public static final String PAGING = "paging";
 

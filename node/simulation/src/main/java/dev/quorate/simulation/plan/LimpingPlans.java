@@ -62,10 +62,7 @@ public final class LimpingPlans {
     public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "limping", 0);
         Scene scene = SCENES.get(Math.floorMod(seed, SCENES.size()));
-        ClusterSpec healthy = ClusterSpec.of(setup(seed, scene, random))
-                .withDeployment(LATEST)
-                .withTuning(PlanBuilder.tuning(1 << 20, 1000, Duration.ofHours(1)))
-                .withLoops(mostLoops);
+        ClusterSpec healthy = healthy(seed, scene, mostLoops, random);
         ClusterSpec cluster = switch (scene) {
             case SICK_MINORITY -> withSickMinority(healthy, random);
             case ALL_ALIKE -> withAllAlike(healthy, random);
@@ -77,6 +74,13 @@ public final class LimpingPlans {
                 List.of(cluster),
                 LinkSpec.NONE,
                 List.of(new RoutedWorkload(scene, settling, Moment.scatter(random, STEPS, CHAOS_NANOS))));
+    }
+
+    static ClusterSpec healthy(long seed, Scene scene, int mostLoops, SimRandom random) {
+        return ClusterSpec.of(setup(seed, scene, random))
+                .withDeployment(LATEST)
+                .withTuning(PlanBuilder.tuning(1 << 20, 1000, Duration.ofHours(1)))
+                .withLoops(mostLoops);
     }
 
     private static Setup setup(long seed, Scene scene, SimRandom random) {
@@ -152,7 +156,7 @@ public final class LimpingPlans {
         return cluster.withFaults(faults);
     }
 
-    private static ClusterSpec withAnyFaults(ClusterSpec cluster, SimRandom random) {
+    static ClusterSpec withAnyFaults(ClusterSpec cluster, SimRandom random) {
         List<Fault> faults = new ArrayList<>();
         for (long left = random.between(0, 4); left > 0; left--) {
             PlanGenerator.add(cluster.setup(), faults, random.pick(ROUGH), 1, random);
@@ -161,7 +165,7 @@ public final class LimpingPlans {
     }
 
     /** Some last beyond the calls, and others end among them. */
-    private static Fault limp(int number, Fault.Kind kind, int machine, int nodes, SimRandom random) {
+    static Fault limp(int number, Fault.Kind kind, int machine, int nodes, SimRandom random) {
         return new Fault(
                 number,
                 kind,

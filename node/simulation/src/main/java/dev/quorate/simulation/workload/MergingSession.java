@@ -45,6 +45,15 @@ final class MergingSession {
         this.key = new Key(bucket.id(), Bytes.utf8(name));
     }
 
+    /** See {@link RoutedClient#weigh}. */
+    void weigh(int bytes) {
+        client.weigh(key, bytes);
+    }
+
+    int valueBytes() {
+        return client.valueBytes(key);
+    }
+
     void act(SimRandom random) {
         if (busy) {
             return;

@@ -11,41 +11,35 @@ import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** What a client knows about one node: the share that the node has announced, and its lag, which pings measure (limping.md K3). */
 final class NodeWatch implements Target {
     private static final long MILLI = 1_000_000;
 
-    private static final long PING_INTERVAL_NANOS = 100 * MILLI;
-
-    /** After so long, a client gives the connection up and pings on a new one. */
-    private static final long KEEPALIVE_NANOS = 5_000 * MILLI;
-
     final int number;
+    final RoutedStream stream;
 
     private final SimWorld world;
     private final SimCluster cluster;
     private final ClientChannel channel;
-    private final Standstills standstills;
     private final List<Runnable> held = new ArrayList<>();
     private long overloadedUntilNanos;
     private int share = OwnerOrder.FULL_SHARE;
-    private long heardAtNanos;
-    private long pingedAtNanos;
-    private boolean pinging;
-    private long lastPingNanos;
-    private long lowestPingNanos = KEEPALIVE_NANOS;
     private long originMillis;
     private long hybridMillis;
 
-    NodeWatch(SimWorld world, SimCluster cluster, ClientChannel channel, Standstills standstills, int number) {
-        this.standstills = standstills;
-        this.world = world;
-        this.cluster = cluster;
-        this.channel = channel;
+    /** The node's messages are this old when they arrive. */
+    private final long staleMillis;
+
+    NodeWatch(RoutedClient client, int number) {
+        this.world = client.world;
+        this.cluster = client.cluster;
+        this.channel = client.channel;
         this.number = number;
-        ping();
+        this.staleMillis = client.line.speed.roundTripNanos() / 2 / MILLI;
+        this.stream = new RoutedStream(client, number, this::heard);
+        readTime();
+        stream.greet();
     }
 
     /** Call every few milliseconds. It stands for the message by which a node pushes a new share. */
@@ -56,12 +50,10 @@ final class NodeWatch implements Target {
         }
     }
 
-    /** @param failure null for a success */
-    void answered(@Nullable Failure failure) {
-        if (failure != null && failure.is("OVERLOADED")) {
+    void refused(Failure failure) {
+        if (failure.is("OVERLOADED")) {
             overloadedUntilNanos = world.now() + Attempts.RECENT_NANOS;
         }
-        heard();
     }
 
     void whenHeard(Runnable task) {
@@ -69,7 +61,13 @@ final class NodeWatch implements Target {
     }
 
     private void heard() {
-        heardAtNanos = world.now();
+        readTime();
+        List<Runnable> woken = List.copyOf(held);
+        held.clear();
+        woken.forEach(Runnable::run);
+    }
+
+    private void readTime() {
         Shard shard = channel.shardAt(cluster, number);
         if (shard != null) {
             LocalReplica replica = shard.replica();
@@ -77,40 +75,31 @@ final class NodeWatch implements Target {
             originMillis = timeMillis - world.now() / MILLI;
             hybridMillis = timeMillis + replica.hybridClock().leadMillis(timeMillis);
         }
-        List<Runnable> woken = List.copyOf(held);
-        held.clear();
-        woken.forEach(Runnable::run);
     }
 
     /** The time that the node would give a write now, as far as its last message tells. */
     long estimateMillis() {
-        return Math.max(originMillis + world.now() / MILLI, hybridMillis);
-    }
-
-    /** A call waits for this node since then. */
-    void awaitedSince(long sentNanos) {
-        if (world.now() - Math.max(sentNanos, heardAtNanos) >= Attempts.PING_AFTER_NANOS) {
-            pingIfDue();
-        }
+        return Math.max(originMillis + world.now() / MILLI, hybridMillis) - staleMillis;
     }
 
     /** Looking at a lagging node pings it, so that it can recover without getting calls. */
     @Override
     public long lagNanos(long nowNanos) {
-        long lagNanos =
-                Math.max(0, Math.max(lastPingNanos, pinging ? world.now() - pingedAtNanos : 0) - lowestPingNanos);
-        if (lagNanos > OwnerOrder.FLOOR_NANOS) {
-            pingIfDue();
-        }
-        return lagNanos;
+        return stream.lag.check(nowNanos);
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return stream.lag.roundTripNanos();
+    }
+
+    @Override
+    public boolean asksForNoKeys() {
+        return share == 0;
     }
 
     OwnerOrder.Owner standing(int tries) {
         return new OwnerOrder.Owner(lagNanos(world.now()), share, tries, false);
-    }
-
-    long silenceNanos() {
-        return pinging ? world.now() - Math.max(pingedAtNanos, heardAtNanos) : 0;
     }
 
     /** Its boot is 0 if the node has no process. */
@@ -126,17 +115,12 @@ final class NodeWatch implements Target {
 
     @Override
     public boolean isInTrouble(long nowNanos) {
-        return !isConnected() || lagNanos(nowNanos) >= Attempts.SILENT_NANOS;
-    }
-
-    @Override
-    public long heardAtNanos() {
-        return heardAtNanos;
+        return !isConnected() || stream.lag.silenceNanos(nowNanos) >= Attempts.SILENT_NANOS;
     }
 
     @Override
     public boolean isBackedUp() {
-        return false;
+        return stream.isBackedUp();
     }
 
     @Override
@@ -147,30 +131,5 @@ final class NodeWatch implements Target {
     @Override
     public Failure failure(Failure.Kind kind, String text) {
         return Failure.local(kind, process().node(), "", process().boot(), text, null);
-    }
-
-    void pingUnlessOpen() {
-        if (!pinging) {
-            ping();
-        }
-    }
-
-    private void pingIfDue() {
-        if (!pinging && world.now() - pingedAtNanos >= PING_INTERVAL_NANOS) {
-            ping();
-        }
-    }
-
-    private void ping() {
-        pinging = true;
-        pingedAtNanos = world.now();
-        channel.ping(cluster, number, KEEPALIVE_NANOS, standstills, ponged -> {
-            pinging = false;
-            lastPingNanos = world.now() - pingedAtNanos;
-            lowestPingNanos = Math.min(lowestPingNanos, lastPingNanos);
-            if (ponged) {
-                heard();
-            }
-        });
     }
 }

@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class RoutedCall implements Driver<NodeWatch> {
     private static final long MILLI = 1_000_000;
 
-    static final long TIMEOUT_NANOS = 2_000 * MILLI;
-
     /** Gives one attempt to a node. */
     interface Request {
         CompletionStage<Result<ClientAnswer>> send(Router router, Envelope envelope);
@@ -56,6 +54,7 @@ final class RoutedCall implements Driver<NodeWatch> {
     private final Request request;
     private final Consumer<RoutedCall> then;
     private final Attempts<NodeWatch> attempts;
+    private final List<Outgoing> outgoing = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private @Nullable Result<ClientAnswer> outcome;
     private boolean renewed;
@@ -69,7 +68,7 @@ final class RoutedCall implements Driver<NodeWatch> {
         this.then = then;
         this.startNanos = client.world.now();
         this.owners = client.cluster.owners(key).stream().map(NodeId::number).toList();
-        this.attempts = new Attempts<>(this, client.limits, startNanos + TIMEOUT_NANOS);
+        this.attempts = new Attempts<>(this, client.limits, startNanos + client.timeoutNanos);
         if (kind == CallKind.LEASE) {
             attempts.persist();
         }
@@ -93,6 +92,10 @@ final class RoutedCall implements Driver<NodeWatch> {
         return answer() != null || outcome != null && refusal != null && refusal.is("PRECONDITION_FAILED");
     }
 
+    int requestBytes() {
+        return kind.isWrite() ? client.valueBytes(key) : RoutedClient.SMALL_BYTES;
+    }
+
     long endNanos() {
         return endNanos;
     }
@@ -107,7 +110,7 @@ final class RoutedCall implements Driver<NodeWatch> {
     }
 
     private long leftNanos() {
-        return startNanos + TIMEOUT_NANOS - client.world.now();
+        return startNanos + client.timeoutNanos - client.world.now();
     }
 
     @Override
@@ -177,12 +180,22 @@ final class RoutedCall implements Driver<NodeWatch> {
 
     @Override
     public boolean isQuiet(NodeWatch node, long nowNanos) {
-        return node.isConnected() && nowNanos - node.heardAtNanos() > Attempts.RECENT_NANOS;
+        return node.isConnected() && node.stream.lag.isQuiet(nowNanos, nowNanos / MILLI);
     }
 
     @Override
     public long silenceNanos(Attempt<NodeWatch> attempt, long nowNanos) {
-        return attempt.node().silenceNanos();
+        return attempt.node().stream.lag.silenceNanos(nowNanos);
+    }
+
+    @Override
+    public boolean isPromptAt(Attempt<NodeWatch> attempt, long thenNanos, long nowNanos) {
+        return attempt.node().stream.lag.isPromptAt(thenNanos, nowNanos);
+    }
+
+    @Override
+    public double random() {
+        return client.pauses.nextDouble();
     }
 
     /** Every other call pretends so for its first attempt, which the node may still carry out. */
@@ -203,44 +216,87 @@ final class RoutedCall implements Driver<NodeWatch> {
 
     @Override
     public void send(Attempt<NodeWatch> attempt) {
-        if (leftNanos() <= 0) {
-            return;
+        if (leftNanos() > 0) {
+            Outgoing next = new Outgoing(attempt);
+            outgoing.add(next);
+            attempt.node().stream.send(next);
         }
-        NodeWatch node = attempt.node();
-        if (attempt.isHedge()) {
-            client.counts.met(kind.isWrite() ? "routed_writes_hedged" : "routed_reads_hedged");
-        }
-        sent.add(new Sent(node.number, client.world.now()));
-        attempts.sent(attempt, client.world.now());
-        Duration timeout = Duration.ofNanos(leftNanos());
-        Envelope envelope = new Envelope(
-                1 + attempts.othersInDoubt(), renewed, kind == CallKind.WINDOWED ? windowAt(node) : null, timeout);
-        Failure.Target process = node.process();
-        client.channel.call(
-                client.cluster,
-                node.number,
-                timeout.toNanos(),
-                reached -> client.standstills.refuses(reached, kind.isWrite(), timeout)
-                        ? CompletableFuture.completedStage(SdkFailures.OVERLOADED)
-                        : request.send(reached.router(), envelope),
-                kind.isWrite(),
-                reply -> ended(attempt, process, reply));
     }
 
-    private AttemptWindow windowAt(NodeWatch node) {
-        AttemptWindows.Window window = attempts.nextWindow(node.estimateMillis(), 0);
+    private final class Outgoing implements RoutedStream.Operation {
+        private final Attempt<NodeWatch> attempt;
+        private final Failure.Target process;
+
+        Outgoing(Attempt<NodeWatch> attempt) {
+            this.attempt = attempt;
+            this.process = attempt.node().process();
+        }
+
+        @Override
+        public int requestBytes() {
+            return RoutedCall.this.requestBytes();
+        }
+
+        @Override
+        public int answerBytes() {
+            return kind.isWrite() ? RoutedClient.SMALL_BYTES : client.valueBytes(key);
+        }
+
+        @Override
+        public boolean isUrgent() {
+            return kind == CallKind.LEASE;
+        }
+
+        @Override
+        public Consumer<Consumer<ClientChannel.Reply>> leave(long messageBytes) {
+            NodeWatch node = attempt.node();
+            if (attempt.isHedge()) {
+                client.counts.met(kind.isWrite() ? "routed_writes_hedged" : "routed_reads_hedged");
+            }
+            sent.add(new Sent(node.number, client.world.now()));
+            attempts.sent(attempt, client.world.now());
+            Duration timeout = Duration.ofNanos(Math.max(MILLI, leftNanos()));
+            AttemptWindow window = kind == CallKind.WINDOWED ? windowAt(node, messageBytes) : null;
+            Envelope envelope = new Envelope(1 + attempts.othersInDoubt(), renewed, window, timeout);
+            // A connection does not outlast its process, so a later one gets neither what waited nor what was on the
+            // line.
+            return waiter -> {
+                if (node.process().boot() != process.boot()) {
+                    client.channel.after(0, () -> waiter.accept(new ClientChannel.Reply.Lost()));
+                    return;
+                }
+                client.channel.call(
+                        client.cluster,
+                        node.number,
+                        timeout.toNanos(),
+                        reached -> client.isOverloaded(node.number)
+                                        || client.standstills.refuses(reached, kind.isWrite(), timeout)
+                                ? CompletableFuture.completedStage(SdkFailures.OVERLOADED)
+                                : request.send(reached.router(), envelope),
+                        kind.isWrite(),
+                        waiter);
+            };
+        }
+
+        @Override
+        public void ended(ClientChannel.Reply reply) {
+            RoutedCall.this.ended(attempt, process, reply);
+        }
+    }
+
+    private AttemptWindow windowAt(NodeWatch node, long messageBytes) {
+        long delayMillis = node.roundTripNanos() / MILLI + client.transferMillis(messageBytes);
+        AttemptWindows.Window window = attempts.nextWindow(node.estimateMillis(), delayMillis);
         return new AttemptWindow(window.afterMillis(), window.untilMillis());
     }
 
     private void ended(Attempt<NodeWatch> attempt, Failure.Target process, ClientChannel.Reply reply) {
         Failure failure = SdkFailures.of(reply, process);
-        if (reply instanceof ClientChannel.Reply.Answered answered) {
-            attempt.node().answered(failure);
-            if (failure == null && attempts.answered(attempt)) {
-                end(answered.result());
-            }
+        if (reply instanceof ClientChannel.Reply.Answered answered && failure == null && attempts.answered(attempt)) {
+            end(answered.result());
         }
         if (failure != null) {
+            attempt.node().refused(failure);
             int before = sent.size();
             attempts.failed(attempt, failure, client.world.now());
             if (sent.size() > before && failure.is("NOT_ENOUGH_REPLICAS_ALIVE")) {
@@ -257,17 +313,18 @@ final class RoutedCall implements Driver<NodeWatch> {
 
     @Override
     public void ping(NodeWatch node, long nowNanos) {
-        node.pingUnlessOpen();
+        node.stream.lag.pingUnlessOpen(nowNanos);
     }
 
     @Override
     public void waits(Attempt<NodeWatch> attempt, long nowNanos) {
-        attempt.node().awaitedSince(attempt.startNanos());
+        attempt.node().stream.lag.callWaits(attempt.startNanos(), true, nowNanos);
     }
 
-    /** The node still carries the attempt out, and its reply is ignored. */
+    /** If the attempt has left, the node still carries it out, and its reply is ignored. */
     @Override
     public void withdraw(Attempt<NodeWatch> attempt, boolean tooSlow) {
+        outgoing.stream().filter(each -> each.attempt == attempt).forEach(attempt.node().stream::withdraw);
         if (tooSlow) {
             client.counts.met("routed_attempts_given_up");
         }

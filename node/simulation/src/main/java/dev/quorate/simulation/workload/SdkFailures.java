@@ -14,6 +14,10 @@ final class SdkFailures {
 
     private SdkFailures() {}
 
+    static boolean isSuccess(ClientChannel.Reply reply) {
+        return reply instanceof ClientChannel.Reply.Answered answered && answered.result() instanceof Result.Answered;
+    }
+
     /** Null for a success. */
     static @Nullable Failure of(ClientChannel.Reply reply, Failure.Target process) {
         if (reply instanceof ClientChannel.Reply.Answered answered) {
