@@ -65,6 +65,15 @@ final class ConformanceCluster implements AutoCloseable {
         addGroups();
     }
 
+    /** For situations with a slow line. They get no cluster with TLS, and no bucket with a separator. */
+    void startForLargeValues(Path folder) throws IOException {
+        cluster = Cluster.prepare(
+                folder,
+                plan().withSettings("joinToken: " + JOIN_TOKEN + "\nreplication: {maxRecord: 1MiB, maxSiblings: 2}\n")
+                        .inThisJvm());
+        startNodes();
+    }
+
     /** For situations that disturb nodes. They get no cluster with TLS. */
     void startProcesses(Path folder) throws IOException {
         cluster = Cluster.prepare(folder, plan().withPeersProxied());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Takes all SDKs through the situations that disturb no node. The suite's README has the options. */
+/** Takes all SDKs through the situations that disturb no node and have no slow line. The suite's README has the options. */
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -35,7 +35,8 @@ final class ConformanceIT {
 
     @TestFactory
     Stream<DynamicTest> everySdkConforms() throws Exception {
-        Stream<Situation> situations = Situation.all().stream().filter(situation -> !situation.disturbsNodes());
+        Stream<Situation> situations =
+                Situation.all().stream().filter(situation -> !situation.disturbsNodes() && !situation.has("line"));
         return SituationTests.of(situations, SdkDrivers.ofToday(folder), nodes);
     }
 }

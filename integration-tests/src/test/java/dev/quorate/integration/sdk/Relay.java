@@ -110,6 +110,7 @@ final class Relay implements AutoCloseable {
     private String unlisted = "";
     private boolean listsPredecessor;
     private @Nullable Integer level;
+    private volatile @Nullable SlowLine line;
 
     /** The address by which clients reach that node. */
     String addressOf(String node) {
@@ -131,6 +132,15 @@ final class Relay implements AutoCloseable {
 
     synchronized boolean passesShares() {
         return passing.has("shares");
+    }
+
+    /** Its bytes are counted from now on. */
+    void standBehind(SlowLine slow) {
+        line = slow;
+    }
+
+    boolean hasLine() {
+        return line != null;
     }
 
     /** Slow nodes answer in time again. */
@@ -374,6 +384,11 @@ final class Relay implements AutoCloseable {
         seen.addProperty("unannounced", unannounced);
         seen.addProperty("streams", streams);
         seen.addProperty("atOwners", forwarded.isEmpty());
+        SlowLine counted = line;
+        if (counted != null) {
+            seen.addProperty("bytesSent", counted.toNodes.takeCarriedBytes());
+            seen.addProperty("bytesReceived", counted.toClients.takeCarriedBytes());
+        }
         passed.clear();
         forwarded.clear();
         streams = 0;

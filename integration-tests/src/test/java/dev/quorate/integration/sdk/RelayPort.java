@@ -97,9 +97,9 @@ final class RelayPort implements AutoCloseable {
         return before == null ? "127.0.0.1:" + number() : before.address();
     }
 
-    /** Clients get the address of a NAT gateway from now on. The caller closes it. */
-    Balancer openGateway() throws IOException {
-        Balancer opened = new Balancer(number());
+    /** Clients get the address of a NAT gateway from now on, which may stand behind a slow line. The caller closes it. */
+    Balancer openGateway(@Nullable SlowLine line) throws IOException {
+        Balancer opened = new Balancer(number(), line, () -> streams.forEach(RelayStream::partArrived));
         gateway = opened;
         return opened;
     }

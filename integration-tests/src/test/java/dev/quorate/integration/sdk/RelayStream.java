@@ -29,6 +29,8 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     private static final Executor LATE = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
     private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
+    private static final long LONGEST_QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** Nothing was written after these. */
     static final Set<String> OF_A_STARVED_NODE = Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE");
 
@@ -45,6 +47,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     private @Nullable PipelineResponse standing;
 
     private long standingSinceNanos;
+    private long sentAtNanos = System.nanoTime();
 
     /** Completed when the last message has gone, so that none overtakes a delayed one. */
     private CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
@@ -223,9 +226,17 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
                 .setLeadMillis(Math.max(0, fields.getLeadMillis() - passedMillis));
     }
 
+    /** On a slow line, an unanswered operation counts as a backlog, so that a starved node causes no second attempt. */
     private synchronized void pong() {
         if (standing != null) {
-            send(repeated(standing).setPong(true));
+            send(repeated(standing).setPong(true).setBacklog(relay.hasLine() && !open.isEmpty()));
+        }
+    }
+
+    /** The node sees only whole messages through the relay, which therefore gives the signs of life for their parts. */
+    synchronized void partArrived() {
+        if (System.nanoTime() - sentAtNanos >= LONGEST_QUIET_NANOS) {
+            pushShare();
         }
     }
 
@@ -238,8 +249,12 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     @Override
     public synchronized void onNext(PipelineResponse response) {
         standingSinceNanos = System.nanoTime();
-        standing =
-                response.toBuilder().clearGreeting().clearOutcomes().clearPong().build();
+        standing = response.toBuilder()
+                .clearGreeting()
+                .clearOutcomes()
+                .clearPong()
+                .clearBacklog()
+                .build();
         PipelineResponse.Builder changed = response.toBuilder()
                 .clearOutcomes()
                 .addAllOutcomes(response.getOutcomesList().stream()
@@ -296,6 +311,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
             case HOLD -> port.released().thenRunAsync(() -> {}, LATE);
             default -> CompletableFuture.completedFuture(true);
         };
+        sentAtNanos = System.nanoTime();
         PipelineResponse message = response.build();
         sent = sent.runAfterBoth(due, () -> deliver(message));
     }

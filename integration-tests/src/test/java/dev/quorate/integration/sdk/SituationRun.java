@@ -205,10 +205,13 @@ final class SituationRun implements AutoCloseable {
             case "freeze" -> portOf(fields.get("node")).suffer(Relay.Fault.FREEZE);
             // The silence is the fault, and the drivers' clocks cannot be moved.
             case "idle" -> await().pollDelay(SILENCE).until(() -> true);
-            case "nat" -> {
-                for (ClusterNode node : cluster.nodes()) {
-                    gateways.add(relay.portOf(node.clientAddress()).openGateway());
-                }
+            case "nat" -> openGateways(null);
+            case "line" -> {
+                SlowLine slow = new SlowLine(
+                        fields.get("bytesPerSecond").getAsLong(),
+                        Duration.ofMillis(fields.get("roundTrip").getAsLong()));
+                relay.standBehind(slow);
+                openGateways(slow);
             }
             case "forget" -> {
                 var how = Balancer.Forgetting.valueOf(fields.get("then").getAsString());
@@ -234,6 +237,12 @@ final class SituationRun implements AutoCloseable {
             }
         }
         return new JsonObject();
+    }
+
+    private void openGateways(@Nullable SlowLine line) throws IOException {
+        for (ClusterNode node : cluster.nodes()) {
+            gateways.add(relay.portOf(node.clientAddress()).openGateway(line));
+        }
     }
 
     /**
@@ -420,14 +429,16 @@ final class SituationRun implements AutoCloseable {
         }
     }
 
-    /** Writes out {@code many} keys. */
+    /** Writes out {@code many} keys, whose values have {@code valueBytes} more than their names need. */
     private void expand(JsonObject step) {
         if (step.has("many")) {
             JsonArray keys = new JsonArray();
             JsonObject values = new JsonObject();
+            String padding =
+                    step.has("valueBytes") ? "v".repeat(step.get("valueBytes").getAsInt()) : "";
             IntStream.range(0, step.get("many").getAsInt()).forEach(number -> {
                 keys.add(filledIn("$many" + number));
-                values.addProperty(filledIn("$many" + number), "v" + number);
+                values.addProperty(filledIn("$many" + number), padding + "v" + number);
             });
             step.add("keys", keys);
             step.add("values", values);
