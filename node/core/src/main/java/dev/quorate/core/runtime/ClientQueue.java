@@ -48,6 +48,9 @@ public final class ClientQueue {
     /** Calls that wait for earlier ones of their kind to end, in their order. The streams of the connection go on meanwhile. */
     private final ArrayDeque<WaitingCall> overtaken = new ArrayDeque<>(0);
 
+    /** Calls that each wait for a condition of their own. Each turn looks at the first, and each tick at all. */
+    private final ArrayDeque<WaitingCall> alone = new ArrayDeque<>(0);
+
     private long waitingBytes;
     private boolean standing;
     private long roundBeganNanos;
@@ -81,15 +84,15 @@ public final class ClientQueue {
     public void add(WaitingCall call) {
         calls.add(call);
         turns.offer(this);
-        if (!overtaken.isEmpty()) {
+        if (!overtaken.isEmpty() || !alone.isEmpty()) {
             wake();
         }
     }
 
     /** Has no effect on a call that is not in the queue. */
     public void remove(WaitingCall call) {
-        if (!calls.remove(call)) {
-            overtaken.remove(call);
+        if (!calls.remove(call) && !overtaken.remove(call)) {
+            alone.remove(call);
         }
     }
 
@@ -150,21 +153,26 @@ public final class ClientQueue {
 
     void tick() {
         window.tick();
+        long nowNanos = turns.clock.nanos();
+        for (int left = alone.size(); left > 0; left--) {
+            WaitingCall call = alone.remove();
+            (isDue(call, nowNanos) ? calls : alone).add(call);
+        }
     }
 
     /** Null if no call waits. */
     @Nullable
     WaitingCall first() {
-        return calls.isEmpty() ? overtaken.peek() : calls.peek();
+        return !calls.isEmpty() ? calls.peek() : overtaken.isEmpty() ? alone.peek() : overtaken.peek();
     }
 
     /** Starts or refuses one operation. Returns false if there is none, or if it is held back. */
     boolean serveNext(long nowNanos) {
         WaitingCall oldest = overtaken.peek();
-        if (oldest != null
-                && (!oldest.isHeldBack()
-                        || isTooLong(nowNanos - oldest.arrivedNanos(), turns.bounded(oldest.timeout())))) {
+        if (oldest != null && isDue(oldest, nowNanos)) {
             calls.addFirst(overtaken.remove());
+        } else if (!alone.isEmpty() && isDue(alone.element(), nowNanos)) {
+            calls.addFirst(alone.remove());
         }
         WaitingCall call = calls.peek();
         if (call == null) {
@@ -174,7 +182,10 @@ public final class ClientQueue {
             boolean hasNext = call.hasNext();
             if (hasNext && !serve(call, nowNanos)) {
                 // Only the window holds back all calls alike.
-                return call != oldest && call.isHeldBack() && leave(call) && overtaken.add(call);
+                return call != oldest
+                        && call.isHeldBack()
+                        && leave(call)
+                        && (call.waitsAlone() ? alone : overtaken).add(call);
             }
             if (!hasNext || !call.hasNext()) {
                 leave(call);
@@ -187,6 +198,13 @@ public final class ClientQueue {
             turns.defects.accept(defect);
         }
         return true;
+    }
+
+    /** Whether a call that was held back can be started or refused. */
+    private boolean isDue(WaitingCall call, long nowNanos) {
+        long waitedNanos = nowNanos - call.arrivedNanos();
+        return !call.isHeldBack()
+                || (waitedNanos >= NO_WAIT_NANOS && isTooLong(waitedNanos, turns.bounded(call.timeout())));
     }
 
     /** Returns false if the call has removed itself meanwhile. */

@@ -19,6 +19,11 @@ public interface WaitingCall {
         return false;
     }
 
+    /** Whether it is held back by a condition of its own, and so need not keep its order among the others that are. */
+    default boolean waitsAlone() {
+        return false;
+    }
+
     /** See {@link ClientQueue#arrivalNanos}. */
     long arrivedNanos();
 

@@ -27,6 +27,9 @@ public final class WaitingRead implements WaitingCall {
         /** Whether this loop and the connection have room for its value now. */
         boolean hasRoom();
 
+        /** Whether its client has gone. */
+        boolean isCancelled();
+
         void startAgain(@Nullable Duration left);
 
         /** Answers that there is no memory. */
@@ -68,12 +71,20 @@ public final class WaitingRead implements WaitingCall {
 
     @Override
     public boolean hasNext() {
+        if (waiting && read.isCancelled()) {
+            leave();
+        }
         return waiting;
     }
 
     @Override
     public boolean isHeldBack() {
-        return clock.nanos() - notBeforeNanos < 0 || !read.hasRoom();
+        return !read.isCancelled() && (clock.nanos() - notBeforeNanos < 0 || !read.hasRoom());
+    }
+
+    @Override
+    public boolean waitsAlone() {
+        return true;
     }
 
     @Override

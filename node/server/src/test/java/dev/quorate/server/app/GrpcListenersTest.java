@@ -31,6 +31,7 @@ import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
@@ -42,6 +43,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -247,10 +249,7 @@ class GrpcListenersTest {
         return socket;
     }
 
-    @Test
-    void waitingRequestsOfManyClientsDoNotUseUpDirectMemory(@TempDir Path folder) throws Exception {
-        int directBytes = 16 << 20;
-        SocketBuffers buffers = new SocketBuffers(directBytes, none -> {});
+    private void serveWith(SocketBuffers buffers, Path folder) throws Exception {
         ServerContext usual = TestContext.of(loop, metrics);
         ServerContext context = new ServerContext(
                 loop,
@@ -264,6 +263,49 @@ class GrpcListenersTest {
         server = new GrpcListeners(
                         settings(folder, ""), context, (port, listener) -> listener.intercept(TestCalls.asAdmin()))
                 .clients(List.of(new Taking()), NO_SHORTCUT);
+    }
+
+    /** Each sends most of one frame, which no call has seen yet. */
+    @Test
+    @Tag("full")
+    void frozenSendersArePausedWhileOthersGoOn(@TempDir Path folder) throws Exception {
+        SocketBuffers buffers = new SocketBuffers(16 << 20, none -> {});
+        serveWith(buffers, folder);
+        List<Socket> frozen = new ArrayList<>();
+        try {
+            while (buffers.measure() == SocketBuffers.Pressure.NONE) {
+                Socket socket = connect();
+                frozen.add(socket);
+                ByteBuffer start = ByteBuffer.allocate(16_000)
+                        .put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII))
+                        // Settings without any, and the head of 16 KiB of data.
+                        .put(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 64, 0, 0, 0, 0, 0, 0, 1});
+                socket.getOutputStream().write(start.array());
+                assertThat(socket.getInputStream().read()).isNotNegative();
+            }
+            // What the others hold may vary by a few buffers.
+            ByteBuf margin = buffers.directBuffer(1 << 20);
+
+            await().until(() -> metrics.value("client_connections_paused") == frozen.size() - 32);
+
+            channel = newChannel();
+            assertThat(KvServiceGrpc.newBlockingStub(channel).put(PutRequest.getDefaultInstance()))
+                    .isNotNull();
+            assertThat(metrics.value("clients_disconnected_total")).isZero();
+            margin.release();
+        } finally {
+            for (Socket socket : frozen) {
+                socket.close();
+            }
+        }
+        await().until(() -> metrics.value("client_connections_paused") == 0);
+    }
+
+    @Test
+    void waitingRequestsOfManyClientsDoNotUseUpDirectMemory(@TempDir Path folder) throws Exception {
+        int directBytes = 16 << 20;
+        SocketBuffers buffers = new SocketBuffers(directBytes, none -> {});
+        serveWith(buffers, folder);
         PipelineRequest large = PipelineRequest.newBuilder()
                 .addOperations(PipelineRequest.Operation.newBuilder().setPut(LARGE))
                 .build();

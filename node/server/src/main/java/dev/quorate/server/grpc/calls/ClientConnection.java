@@ -241,7 +241,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
         return arrivedBytes;
     }
 
-    /** Grows whenever a request of the client is complete, or an operation of it begins. */
+    /** Grows whenever a request of the client is complete, or an operation of it begins. It also does while the client reads a backlog of answers, behind which its requests wait. */
     long progress() {
         return progress;
     }
@@ -300,6 +300,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
                 && bytes.readableBytes() == FRAME_HEADER_BYTES
                 && bytes.getByte(bytes.readerIndex() + FRAME_TYPE_AT) == DATA_FRAME) {
             sentBytes += bytes.getUnsignedMedium(bytes.readerIndex());
+            progress += owedBytes > BYTES_AT_ONCE ? 1 : 0;
         }
         // The caller looks at its promise.
         var unused = context.write(message, promise);

@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -23,6 +24,7 @@ final class ReadValve extends ChannelDuplexHandler implements RequestBudget.Send
     private final ClientConnection connection;
     private final RequestBudget budget;
     private final Consumer<String> disconnect;
+    private long readBytes;
 
     ReadValve(Channel channel, ClientConnection connection, RequestBudget budget, Consumer<String> disconnect) {
         this.channel = channel;
@@ -43,10 +45,12 @@ final class ReadValve extends ChannelDuplexHandler implements RequestBudget.Send
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (message instanceof ByteBuf bytes && !budget.admits(this, bytes.readableBytes())) {
-            bytes.release();
-        } else {
+        int bytes = message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+        readBytes += bytes;
+        if (budget.admits(this, bytes)) {
             context.fireChannelRead(message);
+        } else {
+            ReferenceCountUtil.release(message);
         }
     }
 
@@ -81,6 +85,11 @@ final class ReadValve extends ChannelDuplexHandler implements RequestBudget.Send
     @Override
     public long progress() {
         return connection.progress();
+    }
+
+    @Override
+    public long readBytes() {
+        return readBytes;
     }
 
     @Override

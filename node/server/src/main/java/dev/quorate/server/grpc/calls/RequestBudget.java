@@ -17,7 +17,7 @@ import java.util.Map;
  *
  * <pre>
  * Pressure  What happens, beside all that is above it
- * HIGH      Slow senders are not read, except the oldest, which thus complete their requests. After 30 seconds, they are disconnected.
+ * HIGH      Only a few slow senders are read at a time, so that these complete their requests. After 30 seconds, all are disconnected.
  * SEVERE    The senders that hold most are disconnected.
  * CRITICAL  A large read ends its connection, because one pass of the loop can read more than is left.
  * </pre>
@@ -30,8 +30,8 @@ final class RequestBudget {
 
     static final int LOOKS_UNTIL_DISCONNECTED = (int) ClientConnections.PATIENCE.dividedBy(INTERVAL);
 
-    /** So many slow senders are read in any case. */
-    static final int OLDEST = 32;
+    /** So many slow senders are read in any case. One keeps its turn while it sends, so frozen ones hold up nobody. */
+    static final int TURNS = 32;
 
     /** So many senders go on at one look. Each may have a whole request waiting in the kernel. */
     static final int RESUMED_AT_ONCE = 128;
@@ -49,8 +49,11 @@ final class RequestBudget {
         /** Read from its socket, and not yet passed on as a request. */
         long heldBytes();
 
-        /** Changes when a request is complete. */
+        /** Changes when a request is complete, or the client takes the answers for which its requests wait. */
         long progress();
+
+        /** All that was read from its socket. */
+        long readBytes();
 
         void setReading(boolean reading);
 
@@ -61,7 +64,13 @@ final class RequestBudget {
         final Sender sender;
         long heldBytes;
         long progress;
+        long readBytes;
         int looksWithoutProgress;
+        long lastTurn;
+
+        /** Whether it has brought bytes since the last look. */
+        boolean sends;
+
         boolean paused;
 
         Account(Sender sender) {
@@ -73,9 +82,14 @@ final class RequestBudget {
         }
     }
 
+    /** Those that send come first, the oldest of them foremost. The others follow in the order of their last turns. */
+    private static final Comparator<Account> BY_TURN = Comparator.comparing((Account account) -> !account.sends)
+            .thenComparingLong(account -> account.sends ? -account.looksWithoutProgress : account.lastTurn);
+
     private final SocketBuffers buffers;
     private final EventLoop loop;
     private final Map<Sender, Account> accounts = new LinkedHashMap<>();
+    private long turns;
     private int paused;
     private boolean looking;
 
@@ -100,7 +114,9 @@ final class RequestBudget {
             return true;
         }
         watch();
-        if (bytes > SMALL_READ_BYTES && buffers.pressure() == Pressure.CRITICAL) {
+        if (bytes > SMALL_READ_BYTES
+                && buffers.pressure() == Pressure.CRITICAL
+                && buffers.measure() == Pressure.CRITICAL) {
             sender.disconnect("direct memory is used up");
             return false;
         }
@@ -121,14 +137,17 @@ final class RequestBudget {
         if (pressure.isAtLeast(Pressure.SEVERE)) {
             disconnectLargest(holders);
         }
-        holders.sort(Comparator.comparingInt(account -> -account.looksWithoutProgress));
-        int readAnyway = OLDEST;
+        holders.sort(BY_TURN);
+        int readAnyway = TURNS;
         int mayResume = pressure == Pressure.NONE ? RESUMED_AT_ONCE : 0;
         for (Account account : holders) {
             if (pressure != Pressure.NONE && account.looksWithoutProgress > LOOKS_UNTIL_DISCONNECTED) {
                 account.sender.disconnect("its request is incomplete after " + ClientConnections.PATIENCE.toSeconds()
                         + " s, and direct memory is half used up");
-            } else if (!account.isSlow() || readAnyway-- > 0 || (account.paused && mayResume-- > 0)) {
+            } else if (!account.isSlow()) {
+                setPaused(account, false);
+            } else if (readAnyway-- > 0 || (account.paused && mayResume-- > 0)) {
+                account.lastTurn = ++turns;
                 setPaused(account, false);
             } else if (pressure != Pressure.NONE) {
                 setPaused(account, true);
@@ -151,6 +170,8 @@ final class RequestBudget {
             boolean stuck = account.heldBytes > 0 && progress == account.progress;
             account.looksWithoutProgress = stuck ? account.looksWithoutProgress + 1 : 0;
             account.progress = progress;
+            account.sends = account.sender.readBytes() != account.readBytes;
+            account.readBytes = account.sender.readBytes();
             if (account.heldBytes > 0 || account.paused) {
                 holders.add(account);
             }

@@ -46,6 +46,14 @@ public final class ClientOperations {
         default void refused(Status status) {
             failed(status);
         }
+
+        /** A get begins or ends its wait for memory. */
+        default void waits(boolean begins) {}
+
+        /** Whether nobody takes the outcome any more. */
+        default boolean isCancelled() {
+            return false;
+        }
     }
 
     private interface Operation<A> {
@@ -404,7 +412,7 @@ public final class ClientOperations {
         try {
             stage = operation.start(timeout);
         } catch (RuntimeException thrown) {
-            ended(call, kind, startNanos, requestBytes, null);
+            count(kind, ended(call, kind, startNanos, requestBytes), null);
             failures.increment();
             recipient.failed(context.defects().report(kind.logName, thrown));
             return;
@@ -414,29 +422,24 @@ public final class ClientOperations {
         from.read(read);
         var unused = stage.whenComplete((result, thrown) -> {
             try {
-                long nanos = ended(call, kind, startNanos, requestBytes, result);
+                long refusedBytes = result instanceof Result.Failed<A> failed
+                        ? failed.failure().valueBytes()
+                        : 0;
+                boolean waits = refusedBytes > 0 && kind.isGet() && isOverload(((Result.Failed<A>) result).failure());
+                long nanos = ended(call, kind, startNanos, requestBytes);
                 from.read(-read);
                 if (result instanceof Result.Answered<A> answered) {
                     from.answered(bytesOf(answered.answer()));
-                } else if (result instanceof Result.Failed<A> failed
-                        && failed.failure().valueBytes() > 0) {
+                } else if (refusedBytes > 0) {
                     // Else a client whose reads are all refused for their size would never be slowed down.
-                    from.answered(failed.failure().valueBytes());
-                    if (kind.isGet() && isOverload(failed.failure())) {
-                        new DeferredRead<>(
-                                        call,
-                                        kind,
-                                        bucket,
-                                        key,
-                                        operation,
-                                        timeout,
-                                        requestBytes,
-                                        recipient,
-                                        startNanos)
-                                .await(failed.failure().valueBytes());
-                        return;
-                    }
+                    from.answered(refusedBytes);
                 }
+                if (waits) {
+                    new DeferredRead<>(call, kind, bucket, key, operation, timeout, requestBytes, recipient, startNanos)
+                            .await(refusedBytes);
+                    return;
+                }
+                count(kind, nanos, result);
                 if (slowRequests.isSlow(nanos) && key != null && result != null) {
                     slowRequests.log(kind.logName, bucket, key, nanos, result, call.traceparent());
                 }
@@ -481,6 +484,7 @@ public final class ClientOperations {
         void await(long bytes) {
             valueBytes = bytes;
             readsWaited.increment();
+            recipient.waits(true);
             WaitingRead.enter(call.connection().queue(), context.clock(), this, requestBytes);
         }
 
@@ -506,11 +510,18 @@ public final class ClientOperations {
 
         @Override
         public void startAgain(@Nullable Duration left) {
+            recipient.waits(false);
             again.accept(left);
         }
 
         @Override
+        public boolean isCancelled() {
+            return recipient.isCancelled();
+        }
+
+        @Override
         public void refuse() {
+            recipient.waits(false);
             Failure failure = admission.refuse(call.connection());
             ClientOperations.this.refuse(
                     valueBytes == 0 ? failure : failure.with(Failure.VALUE_BYTES, valueBytes), recipient);
@@ -562,10 +573,7 @@ public final class ClientOperations {
         }
     }
 
-    /** Returns the duration. */
-    private long ended(
-            CallContext call, OperationKind kind, long startNanos, long requestBytes, @Nullable Result<?> result) {
-        long nanos = context.clock().nanos() - startNanos;
+    private void count(OperationKind kind, long nanos, @Nullable Result<?> result) {
         latencyOf(kind).record(nanos);
         if (result instanceof Result.Failed<?> failed && isOverload(failed.failure())) {
             context.capacity().punctuality().refused();
@@ -573,6 +581,11 @@ public final class ClientOperations {
             // A large query takes long on an idle node too, so its time does not show a lack of nodes.
             context.capacity().punctuality().answeredAfter(nanos);
         }
+    }
+
+    /** Returns the duration. */
+    private long ended(CallContext call, OperationKind kind, long startNanos, long requestBytes) {
+        long nanos = context.clock().nanos() - startNanos;
         context.capacity().hold(-requestBytes);
         call.connection().ended(call.streamed());
         if (!kind.isPage()) {

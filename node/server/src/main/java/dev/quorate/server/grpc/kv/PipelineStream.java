@@ -78,6 +78,9 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     /** Of them, those under way in the node. */
     private int underWay;
 
+    /** Of those, gets that wait for memory. Later operations pass them. */
+    private int waitingReads;
+
     private int startedInBatch;
     private long batchBeganNanos;
     private long outcomeBytes;
@@ -310,7 +313,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         return !messages.isEmpty()
                 && open < maxOperations
                 && outcomeBytes < UNTAKEN_BYTES
-                && !call.connection().areEnough(underWay);
+                && !call.connection().areEnough(underWay - waitingReads);
     }
 
     private void goOn() {
@@ -466,6 +469,17 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         @Override
         public void failed(Status status) {
             PipelineStream.this.failed(id, status);
+        }
+
+        @Override
+        public void waits(boolean begins) {
+            waitingReads += begins ? 1 : -1;
+            scheduleDrain();
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return closed;
         }
     }
 }

@@ -42,7 +42,7 @@ class RequestBudgetTest {
     }
 
     @Test
-    void beyondHalfOfTheMemoryOnlyQuickSendersAndTheOldestAreRead() {
+    void beyondHalfOfTheMemoryOnlyQuickSendersAndAFewSlowOnesAreRead() {
         List<Sender> slow = senders(PARTS * 5 / 8, 1);
         Sender quick = new Sender();
         for (int look = 0; look <= RequestBudget.LOOKS_UNTIL_SLOW; look++) {
@@ -54,8 +54,8 @@ class RequestBudgetTest {
         assertThat(slow)
                 .allMatch(sender -> sender.connected)
                 .filteredOn(sender -> sender.reading)
-                .hasSize(RequestBudget.OLDEST);
-        assertThat(metrics.value("client_connections_paused")).isEqualTo(slow.size() - RequestBudget.OLDEST);
+                .hasSize(RequestBudget.TURNS);
+        assertThat(metrics.value("client_connections_paused")).isEqualTo(slow.size() - RequestBudget.TURNS);
 
         for (int look = 0; look < 5; look++) {
             slow.stream().filter(sender -> sender.reading).forEach(Sender::complete);
@@ -63,6 +63,19 @@ class RequestBudgetTest {
         }
         assertThat(slow).allMatch(sender -> sender.connected && sender.reading && sender.held.isEmpty());
         assertThat(metrics.value("client_connections_paused")).isZero();
+    }
+
+    @Test
+    void aLongUploadGoesOnBesideFrozenSenders() {
+        senders(PARTS * 5 / 8, 1);
+        time.pass(Duration.ofSeconds(5));
+        Sender far = new Sender().send(1);
+
+        for (int look = 0; look < 50; look++) {
+            far.readBytes++;
+            time.pass(RequestBudget.INTERVAL);
+            assertThat(far.reading).isTrue();
+        }
     }
 
     @Test
@@ -102,6 +115,7 @@ class RequestBudgetTest {
         final List<ByteBuf> held = new ArrayList<>();
         boolean reading = true;
         boolean connected = true;
+        long readBytes;
         private long completed;
 
         Sender() {
@@ -112,6 +126,7 @@ class RequestBudgetTest {
         Sender send(int parts) {
             for (int part = 0; part < parts; part++) {
                 held.add(buffers.directBuffer(PART_BYTES));
+                readBytes += PART_BYTES;
                 budget.admits(this, PART_BYTES);
             }
             return this;
@@ -132,6 +147,11 @@ class RequestBudgetTest {
         @Override
         public long progress() {
             return completed;
+        }
+
+        @Override
+        public long readBytes() {
+            return readBytes;
         }
 
         @Override

@@ -209,6 +209,7 @@ class KvWireLawTest {
             batch.load = random.nextInt(3);
             batch.epoch = anyNumber(random);
             batch.pong = random.nextBoolean();
+            batch.backlog = random.nextBoolean();
             batch.timeMillis = anyNumber(random);
             batch.leadMillis = anyNumber(random);
             PipelineResponse.Builder expected = PipelineResponse.newBuilder()
@@ -225,6 +226,9 @@ class KvWireLawTest {
                     .setPong(batch.pong)
                     .setTimeMillis(batch.timeMillis)
                     .setLeadMillis(batch.leadMillis);
+            if (batch.pong) {
+                expected.setBacklog(batch.backlog);
+            }
             if (random.nextBoolean()) {
                 batch.share = random.nextInt(3);
                 batch.greeting = PipelineResponse.Greeting.newBuilder()
@@ -390,7 +394,8 @@ class KvWireLawTest {
         assertHasOnly(MultiGetResponse.getDescriptor(), "index response error");
         assertHasOnly(MultiWriteResponse.getDescriptor(), "index put delete error increment update_set");
         assertHasOnly(
-                PipelineResponse.getDescriptor(), "greeting outcomes load epoch share pong time_millis lead_millis");
+                PipelineResponse.getDescriptor(),
+                "greeting outcomes load epoch share pong time_millis lead_millis backlog");
         assertHasOnly(Outcome.getDescriptor(), "id get put delete error increment update_set");
     }
 }

@@ -131,6 +131,39 @@ class PipelineStreamTest {
         assertThat(metrics.value("admission_arriving_bytes")).isZero();
     }
 
+    @Test
+    void readsThatWaitForMemoryHoldUpNeitherOtherOperationsNorEachOtherAndEndWithTheirStream() throws Exception {
+        onLoop(() -> {
+            call.connection().answered(20 << 20);
+            capacity.hold(64 << 20);
+        });
+        for (int id = 1; id <= 8; id++) {
+            PipelineRequest.Builder patient = get(id).toBuilder();
+            patient.getOperationsBuilder(0).getTimeoutBuilder().setSeconds(20);
+            onLoop(() -> stream.onNext(StreamClient.sent(patient.build())));
+        }
+        onLoop(() -> stream.onNext(StreamClient.sent(get(9))));
+        onLoop(() -> time.pass(Duration.ofMillis(5)));
+        assertThat(metrics.value("client_reads_waited_total")).isEqualTo(9);
+
+        onLoop(() -> stream.onError(new IllegalStateException("cancelled")));
+        onLoop(() -> time.pass(Duration.ofMillis(30)));
+        assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    @Test
+    void aReadIsRefusedInTimeBehindOneThatMayWaitLonger() throws Exception {
+        onLoop(() -> capacity.hold(64 << 20));
+        PipelineRequest.Builder patient = get(1).toBuilder();
+        patient.getOperationsBuilder(0).getTimeoutBuilder().setSeconds(20);
+        onLoop(() -> stream.onNext(StreamClient.sent(patient.build())));
+        onLoop(() -> stream.onNext(StreamClient.sent(get(2))));
+
+        onLoop(() -> time.pass(Duration.ofMillis(130)));
+
+        assertThat(outcomes()).extracting(PipelineResponse.Outcome::getId).contains(2L);
+    }
+
     /** It has a timeout of 200 ms. */
     private static PipelineRequest get(int id) {
         PipelineRequest.Builder request = PipelineRequest.newBuilder();
