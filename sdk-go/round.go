@@ -227,10 +227,27 @@ func (r *round) look() {
 
 // nodeAfterStall is like betterNode, but for an attempt that was sent.
 func (c *call) nodeAfterStall(a, other *attempt) *node {
-	if !a.stream.Load().isStalled(c.client.now()) {
+	stream := a.stream.Load()
+	if !stream.isStalled(c.client.now()) {
 		return nil
 	}
-	return c.betterNode(a, other)
+	better := c.betterNode(a, other)
+	if better == nil || better == a.node || c.hasWaitedEnough(stream, better) {
+		return better
+	}
+	return nil
+}
+
+// hasWaitedEnough reports whether a stalled stream is worth leaving. Connections take turns on a full line, so
+// a short silence counts only beside a node that answers promptly, and only for a call that is hedged at once.
+func (c *call) hasWaitedEnough(stream *pulse, better *node) bool {
+	now := c.client.now()
+	if stream.isSilent(now) || stream.share.Load() == 0 {
+		return true
+	}
+	owedFor, _ := stream.pongOwedFor(now)
+	otherLag := c.candidate(better, c.client.ring.Load(), now).lag
+	return c.mayHedge() && owedFor-stream.roundTrip() > lagFloor+2*otherLag
 }
 
 // replaceable returns the newest attempt of a hedged call, if it is at a node and may be given up for another

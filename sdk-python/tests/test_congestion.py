@@ -137,3 +137,12 @@ class SlowLineTest(VirtualTestCase):
         self.later(0.3, self.a.freeze)
         self.assertAlmostEqual(await self.seconds_of(self.profiles.put("key", "v" * 1_000_000)), 1.58 + 0.96, delta=0.1)
         self.assertEqual(self.client.counters["free_moves"], 1)
+
+    async def test_short_silences_are_no_reason_to_repeat_a_write(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        for step in range(1, 9):
+            self.later(0.25 * step, self.a.announce, None)
+        self.later(2.1, self.a.thaw)
+        await self.profiles.put("key", "v")
+        self.assertEqual(self.counts(), [1, 0, 0])

@@ -202,7 +202,7 @@ class HedgeTest(VirtualTestCase):
     async def test_latest_values_and_sets_go_on_after_half_a_second(self) -> None:
         for write in (lambda: self.profiles.put("key", "v"), lambda: self.carts.add("key", "book")):
             await self.freeze_the_first_owner()
-            self.assertAlmostEqual(await self.seconds_of(write()), 0.51, delta=0.01)
+            self.assertAlmostEqual(await self.seconds_of(write()), 0.52, delta=0.01)
             self.assertEqual(self.attempts(), [1, 2])
 
     async def test_an_update_of_siblings_waits_for_its_node(self) -> None:

@@ -32,7 +32,8 @@ class WindowTest(VirtualTestCase):
     async def test_a_hedge_that_hangs_is_repeated_with_a_later_window(self) -> None:
         await self.connected()
         self.a.freeze()
-        self.later(0.4, self.b.freeze)
+        self.b.work_seconds = 0.2
+        self.later(0.6, self.b.freeze)
         self.later(0.8, self.a.thaw)
         await self.profiles.put("key", "v")
         self.assertEqual(max(self.windows()), (101_000, 101_500))

@@ -14,6 +14,7 @@ import {
   type ResponseTo,
   withRequestId,
 } from './protocol.js';
+import { isLate } from './order.js';
 import {
   decide,
   type Failure,
@@ -363,13 +364,24 @@ export class Call<R extends Request> {
     return !this.movedFree && target !== undefined && target.takesFreeMoves;
   }
 
-  private alternativeTo({ node, stranded }: NodeAttempt, { mayLeave, overdue }: Trouble): Node | undefined {
+  private alternativeTo(attempt: NodeAttempt, { mayLeave, overdue }: Trouble): Node | undefined {
+    const { node, stranded } = attempt;
     const { ring } = this.host;
     // The same address has a new connection, which a load balancer may have led to a healthy node.
     if (mayLeave && stranded && !node.ailing) return node;
     const better = mayLeave ? this.route.betterThan(node, ring) : undefined;
+    if (better && this.hasWaitedEnough(attempt, better)) return better;
     // The event loop of the key may hang, or a replica that another coordinator would not choose.
-    return better ?? (overdue && !this.hedged ? this.route.choose(ring) : undefined);
+    return overdue && !this.hedged ? this.route.choose(ring) : undefined;
+  }
+
+  /**
+   * Connections take turns on a full line. So for a sent attempt, a short silence counts only beside a node that
+   * answers promptly, and only if the call is hedged at once.
+   */
+  private hasWaitedEnough({ lag, boot }: NodeAttempt, better: Node): boolean {
+    if (boot === undefined || !lag || lag.silent || lag.share === 0) return true;
+    return this.repetition() === 'harmless' && isLate(lag.silenceMillis, better.lagMillis);
   }
 
   private repetition(): Repetition {

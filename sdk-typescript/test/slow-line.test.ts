@@ -105,6 +105,8 @@ void test('messages without outcomes keep the calls at a node that owes a pong',
   }
   assert.deepEqual([first.ailing, first.responsive, session.counters.retries], [true, true, 0]);
   await pass(25);
+  assert.equal(session.counters.retries, 1, 'a short silence is no reason to repeat the write');
+  await pass(485);
   assert.equal(session.counters.retries, 2);
 });
 

@@ -17,6 +17,7 @@ from ._errors import QuorateError
 from ._keys import BucketKey, key_text
 from ._node import Node
 from ._options import Options
+from ._order import LAG_FLOOR_MILLIS
 from ._retry import REDIRECTS, Decision, Failure, Next, Situation, decide
 from ._ring import BucketType
 from ._router import Route, Router
@@ -214,8 +215,9 @@ class Call(Generic[Response]):
         sent = attempt.boot is not None
         # A node whose success came too late can serve a write with a window again.
         may_return = attempt.until != 0 and self._hedged is not None and self._hedged[1].result is not None
-        may_leave = not sent or attempt.pulse.stalled
-        better = router.better(self._route(), attempt.pulse, untried=sent and not may_return) if may_leave else None
+        lag_millis = attempt.pulse.silence_millis if sent else attempt.pulse.lag_millis
+        may_leave = not sent or lag_millis > LAG_FLOOR_MILLIS or attempt.pulse.share == 0
+        better = router.better(self._route(), attempt.pulse, lag_millis, untried=sent and not may_return) if may_leave else None
         if not sent and self._only_boot is None:
             if better:
                 attempt.end(QuorateError("INTERRUPTED", "the call has moved to another node"))
@@ -224,6 +226,8 @@ class Call(Generic[Response]):
                     self.target.shared_attempts.remove(attempt)
             return better
 
+        if not (attempt.pulse.silent or attempt.pulse.share == 0 or self._hedges_at_once(router)):
+            better = None  # Connections take turns on a full line, so a short silence is no reason to repeat such a write.
         due_at = attempt.since + self._patience_seconds(router, attempt)
         if now < due_at:
             attempt.review_at = min(attempt.review_at, due_at)
@@ -246,6 +250,9 @@ class Call(Generic[Response]):
             self._count_attempt(self._request)
         self._hedged = node, attempt
         return better
+
+    def _hedges_at_once(self, router: Router) -> bool:
+        return not isinstance(self._request, _WRITES) or self.target.bucket in router.state.ring.linearizable
 
     def _patience_seconds(self, router: Router, attempt: Attempt) -> float:
         """How long an attempt that was sent has the call to itself, although its node has stalled."""

@@ -48,9 +48,9 @@ class Pulse:
         return self.lagging or self.share == 0
 
     @property
-    def stalled(self) -> bool:
-        """Whether a sent call may need another attempt. Lag alone is no reason, since it may be the client's own queue on a slow line."""
-        return 1000 * self._silent_seconds > LAG_FLOOR_MILLIS or self.share == 0
+    def silence_millis(self) -> float:
+        """A sent call judges its node by this. The lag is no reason to repeat it, since it may be the client's own queue on a slow line."""
+        return math.inf if self.silent else 1000 * max(0.0, self._silent_seconds)
 
     @property
     def silent_at(self) -> float:

@@ -48,15 +48,15 @@ class Router:
         rest = self._allowed(route, [*ring.owners(route.bucket, route.key), *ring.addresses])
         return min(rest, key=lambda node: (route.tried.count(node), node.down, self._is_far(route, node)), default=None)
 
-    def better(self, route: Route, awaited: Pulse, *, untried: bool) -> Node | None:
-        """Returns where a call should turn if the stream on which it waits is late or has no share, or None if no node is better."""
+    def better(self, route: Route, awaited: Pulse, lag_millis: float, *, untried: bool) -> Node | None:
+        """Returns where a call should turn if the stream on which it waits is late with that lag or has no share, or None."""
         nodes = [node for node in self._candidates(route) if node.pulse is not awaited]
         views = [self._view(route, node) for node in nodes]
         if route.tried[-1] in nodes:
             # This address has a new connection, which a load balancer may have given to another node.
             place = nodes.index(route.tried[-1])
             views[place] = views[place]._replace(tries=views[place].tries - 1)
-        views.append(Owner(awaited.lag_millis, awaited.share, tries=len(route.tried), far=False))
+        views.append(Owner(lag_millis, awaited.share, tries=len(route.tried), far=False))
         best = self._best(route, views)
         if best == len(nodes) or (untried and views[best].tries):
             return None

@@ -78,7 +78,7 @@ export class Lag {
   }
 
   /** For so long beyond the round trip, no byte has come although a ping is open. */
-  private get silenceMillis(): number {
+  get silenceMillis(): number {
     return Math.min(this.overdueMillis, this.quietMillis - this.roundTripMillis);
   }
 

@@ -653,7 +653,7 @@ public final class Attempts<N extends Target> {
         }
         N better = driver.betterThan(attempt, nowNanos);
         // If both nodes are merely busy, the call would only lose its place in the queue.
-        if (better != null && (!better.isBackedUp() || isStalled(attempt, nowNanos))) {
+        if (better != null && (!better.isBackedUp() || isStalled(attempt, better, nowNanos))) {
             withdraw(attempt, false);
             history.moved(better);
             open(better, nowNanos);
@@ -693,16 +693,28 @@ public final class Attempts<N extends Target> {
         }
     }
 
-    private boolean isStalled(Attempt<N> attempt, long nowNanos) {
-        return driver.silenceNanos(attempt, nowNanos) > OwnerOrder.HARMLESS_LAG_NANOS
-                || attempt.node.asksForNoKeys()
-                || driver.isOnFormerConnection(attempt);
+    /** Connections take turns on a full line, so a short silence counts only beside a node that answers promptly. */
+    private boolean isStalled(Attempt<N> attempt, N other, long nowNanos) {
+        return isSentAway(attempt)
+                || OwnerOrder.isLate(driver.silenceNanos(attempt, nowNanos), other.lagNanos(nowNanos));
     }
 
-    /** Null unless the attempt's node has stalled. Under overload, a node with a queue would only make the call wait anew, and work twice. */
+    private boolean isSentAway(Attempt<N> attempt) {
+        return attempt.node.asksForNoKeys() || driver.isOnFormerConnection(attempt);
+    }
+
+    /**
+     * Null unless the attempt's node has stalled. For a write that cannot be hedged, a short silence is not enough. Under overload, a node with a queue would only
+     * make the call wait anew, and work twice.
+     */
     private @Nullable N betterThanStalled(Attempt<N> attempt, long nowNanos) {
-        N better = isStalled(attempt, nowNanos) ? driver.betterThan(attempt, nowNanos) : null;
-        return better != null && (!better.isBackedUp() || isSilent(attempt, nowNanos)) ? better : null;
+        boolean quiet =
+                driver.kind().mayBeHedged() && driver.silenceNanos(attempt, nowNanos) > OwnerOrder.HARMLESS_LAG_NANOS;
+        N better = quiet || isSentAway(attempt) ? driver.betterThan(attempt, nowNanos) : null;
+        if (better == null || isSilent(attempt, nowNanos)) {
+            return better;
+        }
+        return isStalled(attempt, better, nowNanos) && !better.isBackedUp() ? better : null;
     }
 
     /** The event loop of the key, or a replica, may hang while the node's stream answers. A prompt pong shows that the line is not the cause. */
