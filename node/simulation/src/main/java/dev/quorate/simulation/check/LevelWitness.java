@@ -108,8 +108,7 @@ final class LevelWitness {
     }
 
     private void supports(int machine, RingState state) {
-        // A new disk whose former member was removed meanwhile is admitted under a number that no machine has.
-        if (machine <= cluster.machineCount() && cluster.machine(machine).supportedLevel() < state.level()) {
+        if (cluster.machine(machine).supportedLevel() < state.level()) {
             violated("ring " + state.version() + " has level " + state.level() + ", which n" + machine
                     + " does not support");
         }

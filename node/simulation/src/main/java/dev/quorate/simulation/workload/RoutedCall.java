@@ -297,9 +297,9 @@ final class RoutedCall implements Driver<NodeWatch> {
         }
         if (failure != null) {
             attempt.node().refused(failure);
-            int before = sent.size();
+            int before = outgoing.size();
             attempts.failed(attempt, failure, client.world.now());
-            if (sent.size() > before && failure.is("NOT_ENOUGH_REPLICAS_ALIVE")) {
+            if (outgoing.size() > before && failure.is("NOT_ENOUGH_REPLICAS_ALIVE")) {
                 client.counts.met("routed_refusals_moved");
             }
         }
@@ -308,6 +308,7 @@ final class RoutedCall implements Driver<NodeWatch> {
     @Override
     public void hold(Attempt<NodeWatch> attempt) {
         client.counts.met("routed_calls_held");
+        withdraw(attempt, false);
         attempt.node().whenHeard(() -> attempts.heard(client.world.now()));
     }
 

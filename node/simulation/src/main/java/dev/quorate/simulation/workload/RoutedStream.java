@@ -45,6 +45,8 @@ final class RoutedStream {
     private final SendLimit limit = new SendLimit();
     private final SendLimit.Stream counted = limit.newStream();
     private final ArrayDeque<Operation> outbox = new ArrayDeque<>();
+    private boolean flushScheduled;
+    private boolean backedUp;
     private long nodeSentAtNanos;
     private int unanswered;
     private int mostUnanswered;
@@ -67,7 +69,7 @@ final class RoutedStream {
     }
 
     boolean isBackedUp() {
-        return !outbox.isEmpty();
+        return backedUp && !outbox.isEmpty();
     }
 
     /** The most operations under the limit that were ever sent and unanswered at one time. */
@@ -81,7 +83,14 @@ final class RoutedStream {
         } else {
             outbox.add(operation);
         }
-        flush();
+        // As in the SDKs, the calls of one turn share a message.
+        if (!flushScheduled) {
+            flushScheduled = true;
+            client.channel.after(0, () -> {
+                flushScheduled = false;
+                flush();
+            });
+        }
     }
 
     /** Has no effect once it has left. */
@@ -94,7 +103,8 @@ final class RoutedStream {
         while (nextFits()) {
             sendMessage();
         }
-        if (!outbox.isEmpty()) {
+        backedUp = !outbox.isEmpty();
+        if (backedUp) {
             client.counts.met("routed_limits_reached");
             lag.pingForBacklog(now());
         }

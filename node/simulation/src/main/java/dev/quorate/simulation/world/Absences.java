@@ -157,10 +157,19 @@ final class Absences {
     }
 
     void joinWithEmptyDisk(SimMachine machine) {
+        emptyDisk(machine);
+        join(machine);
+    }
+
+    /** Has no effect on a machine whose member was removed. */
+    void join(SimMachine machine) {
+        newDisks.join(machine, "next-disk-" + ++disks, disks);
+    }
+
+    void emptyDisk(SimMachine machine) {
         room.replaceDisk(machine, new SimDisk(), otherOwners);
         room.end(machine, 1, false);
         emptyDisks.put(machine.number(), machine.disk());
-        newDisks.join(machine, "next-disk-" + ++disks, disks);
     }
 
     /** Whether the machine runs, and finds out at this look that the cluster has given it up. */

@@ -15,6 +15,12 @@ final class PoolUpgrade {
     private static final long POLL_NANOS = 300_000_000L;
     private static final long STOP_POLL_NANOS = 20_000_000L;
 
+    /** In plans with crashes, replace-after runs out, and a larger cluster then removes the member by itself. */
+    private static final int FEWEST_AFTER_REMOVAL = 3;
+
+    /** From the end of the faults until a member that the cluster can remove is gone. */
+    private static final long REMOVED_WITHIN_NANOS = 40_000_000_000L;
+
     private final SimWorld world;
     private final ChaosCalendar calendar;
     private final MachineRoom room;
@@ -124,7 +130,14 @@ final class PoolUpgrade {
         }
         metrics.met("disks_destroyed");
         machine.lost(!ring.isActive(machine.number()));
-        absences.joinWithEmptyDisk(machine);
+        // A join that loses the race with the member's removal would get a number that no machine has.
+        if (shareOfCrashes > 0 && ring.activeMachines().size() > FEWEST_AFTER_REMOVAL) {
+            absences.emptyDisk(machine);
+            long lateNanos = Math.max(0, endsAtNanos - world.now()) + REMOVED_WITHIN_NANOS;
+            new ChaosCalendar(world).after(lateNanos, () -> absences.join(machine));
+        } else {
+            absences.joinWithEmptyDisk(machine);
+        }
         drain(after(machine));
     }
 }
