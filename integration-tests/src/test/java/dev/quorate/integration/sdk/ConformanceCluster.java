@@ -70,6 +70,9 @@ final class ConformanceCluster implements AutoCloseable {
         cluster = Cluster.prepare(
                 folder,
                 plan().withSettings("joinToken: " + JOIN_TOKEN + "\nreplication: {maxRecord: 1MiB, maxSiblings: 2}\n")
+                        .withStorage(
+                                Path.of("data"),
+                                "{dir: %s, memoryTable: 8MiB, logSegment: 16MiB, logQueue: 4MiB, reserve: 16MiB, reservePercent: 0}")
                         .inThisJvm());
         startNodes();
     }
@@ -201,7 +204,7 @@ final class ConformanceCluster implements AutoCloseable {
     Map<String, String> run(Situation situation, Map<String, SdkDriver> of) throws Exception {
         assertThat(situation.lines()).isNotEmpty();
         Map<String, SituationRun> runs = new TreeMap<>();
-        of.forEach((name, driver) -> runs.put(name, new SituationRun(driver, cluster, placeholders)));
+        of.forEach((name, driver) -> runs.put(name, new SituationRun(name, driver, cluster, placeholders)));
         try {
             for (Line line : situation.lines()) {
                 if (line.disturbsANode()) {

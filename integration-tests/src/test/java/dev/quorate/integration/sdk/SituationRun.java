@@ -50,6 +50,7 @@ final class SituationRun implements AutoCloseable {
     /** A busy machine must not look like a fault, so calls get the longest timeout that SDKs allow. Steps about time name their own. */
     private static final String DEFAULTS = "{client: a, bucket: default, codec: json, key: '$k', timeout: 30000}";
 
+    private final String sdk;
     private final SdkDriver driver;
     private final SdkDriver java = new JavaDriver();
     private final Cluster cluster;
@@ -69,7 +70,8 @@ final class SituationRun implements AutoCloseable {
     private @Nullable String failure;
 
     /** @param placeholders texts of the steps, such as {@code %TOKEN}, and what they stand for */
-    SituationRun(SdkDriver driver, Cluster cluster, Map<String, String> placeholders) {
+    SituationRun(String sdk, SdkDriver driver, Cluster cluster, Map<String, String> placeholders) {
+        this.sdk = sdk;
         this.driver = driver;
         this.cluster = cluster;
         this.placeholders = new TreeMap<>(placeholders);
@@ -347,6 +349,16 @@ final class SituationRun implements AutoCloseable {
         }
         if (fields.has("watched") && op.endsWith("Many")) {
             relay.seen().asMap().forEach(result::add);
+            if (relay.hasLine()) {
+                System.out.printf(
+                        "%s, %s of %s keys: %s ms, %s bytes sent, %s received%n",
+                        sdk,
+                        op,
+                        step.get("many"),
+                        result.get("millis"),
+                        result.get("bytesSent"),
+                        result.get("bytesReceived"));
+            }
         }
         return result;
     }
