@@ -9,10 +9,12 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +44,7 @@ public final class FaultProxy implements AutoCloseable {
     private final Queue<Runnable> orders = new ConcurrentLinkedQueue<>();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final Thread thread = new Thread(this::run, "fault-proxy");
+    private final Random turns = new Random(0);
     private volatile boolean closed;
     private volatile @Nullable Throwable defect;
 
@@ -258,6 +261,8 @@ public final class FaultProxy implements AutoCloseable {
                 due.add(relay);
             }
         });
+        // The first takes all the bandwidth of its direction, so a fixed order would starve the others.
+        Collections.shuffle(due, turns);
         due.forEach(this::advance);
     }
 
