@@ -35,8 +35,10 @@ import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +129,29 @@ class TransferTest {
         cluster.dropHeld();
         cluster.pass(Duration.ofMillis(400));
         // It was sent again.
+        assertThat(write).isCompleted();
+        assertThat(value(to)).isEqualTo("w");
+    }
+
+    @Test
+    void aChangeIsNotSentAgainWhileItCrossesASlowLine() {
+        put("k", "v");
+        reach(TransferStatus.State.FLIPPING);
+        Set<SimMessage> sendings = Collections.newSetFromMap(new IdentityHashMap<>());
+        cluster.hold(message -> {
+            boolean held = isForward(message) && message.to().equals(to);
+            if (held) {
+                sendings.add(message);
+            }
+            return held;
+        });
+        CompletableFuture<Result<ClientAnswer>> write = write(from, "w", 3);
+        for (int step = 0; step < 15; step++) {
+            cluster.node(from).core().router().peers().onLineBusy(to);
+            cluster.pass(Duration.ofMillis(100));
+        }
+        assertThat(sendings).hasSize(1);
+        cluster.releaseAll();
         assertThat(write).isCompleted();
         assertThat(value(to)).isEqualTo("w");
     }

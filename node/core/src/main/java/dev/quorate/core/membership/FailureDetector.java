@@ -371,6 +371,11 @@ final class FailureDetector {
 
                         @Override
                         public void failed(PeerCalls.CallFailure failure) {
+                            if (node.peers().wasLineBusyWithin(members.id(index), config.pingTimeout())) {
+                                // The ping waits behind other messages, whose bytes the member receives or sends.
+                                answeredDirectly();
+                                return;
+                            }
                             // If this node accuses the member already, the others need not be asked again.
                             if (suspect && !own.accuses(members.id(index))) {
                                 askOthers();

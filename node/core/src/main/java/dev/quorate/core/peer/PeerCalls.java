@@ -22,6 +22,9 @@ public final class PeerCalls {
     /** A later answer to a ping is of no use, since a longer lag counts like no answer. */
     static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
+    /** A busy line prolongs a call no further, since the bytes may be those of later messages. */
+    static final Duration LONGEST_WAIT_FOR_LINE = Duration.ofMinutes(1);
+
     /**
      * The decisions of the failure detector about peers. Owned here, so that callers have one place to ask whether a
      * peer is reachable.
@@ -79,6 +82,9 @@ public final class PeerCalls {
         final PeerHealth.Health known;
         long connection;
         DeadlineWheel.Handle timeout = DeadlineWheel.Handle.NONE;
+        // The length of the timeout, and how often it may begin again.
+        Duration period = Duration.ZERO;
+        long renewalsLeft;
 
         Pending(long id, Waiter waiter, NodeId peer) {
             super(id);
@@ -89,7 +95,12 @@ public final class PeerCalls {
 
         @Override
         public void run() {
-            if (pending.remove(this)) {
+            if (renewalsLeft > 0 && health.wasLineBusyWithin(known, period)) {
+                // The request or its answer may still be on the way, and a repetition would only queue behind it.
+                renewalsLeft--;
+                prolonged.increment();
+                timeout = wheel.after(period, this);
+            } else if (pending.remove(this)) {
                 timeouts.increment();
                 health.timedOut(known, id);
                 waiter.failed(CallFailure.TIMEOUT);
@@ -106,6 +117,7 @@ public final class PeerCalls {
     private final Metrics.Counter overflows;
     private final Metrics.Counter strays;
     private final Metrics.Counter timeouts;
+    private final Metrics.Counter prolonged;
     private Verdicts verdicts = NO_OBJECTION;
     private Predicate<NodeId> isVacant = peer -> false;
     private long nextOperationId;
@@ -120,6 +132,7 @@ public final class PeerCalls {
         this.overflows = metrics.counter("peer_calls_refused_total", "Calls refused: too many");
         this.strays = metrics.counter("peer_answers_unmatched_total", "Late answers");
         this.timeouts = metrics.counter("peer_call_timeouts_total", "Calls that timed out");
+        this.prolonged = metrics.counter("peer_calls_prolonged_total", "Timeouts begun again: the line was busy");
         metrics.gauge("peer_calls_in_flight", "Calls waiting for an answer", pending::size);
     }
 
@@ -256,6 +269,16 @@ public final class PeerCalls {
         health.peer(peer).share = share;
     }
 
+    /** The transport has seen progress of a message to or from the peer that takes long. Other messages wait behind it. */
+    public void onLineBusy(NodeId peer) {
+        health.lineIsBusy(health.peer(peer));
+    }
+
+    /** Whether {@link #onLineBusy} was called so lately. The peer is alive then, even if it has answered nothing in that time. */
+    public boolean wasLineBusyWithin(NodeId peer, Duration time) {
+        return health.wasLineBusyWithin(health.peer(peer), time);
+    }
+
     /** Pings those of the group whose last ping is older than the interval, and any other peer that is slow. */
     public void ping(List<NodeId> group, Duration interval) {
         for (NodeId peer : group) {
@@ -325,6 +348,9 @@ public final class PeerCalls {
         if (!deferred) {
             health.awaited(call.known, id, request);
         }
+        call.period = timeout;
+        call.renewalsLeft =
+                request.waitsForBusyLine() ? LONGEST_WAIT_FOR_LINE.toNanos() / Math.max(1, timeout.toNanos()) : 0;
         call.timeout = wheel.after(timeout, call);
     }
 

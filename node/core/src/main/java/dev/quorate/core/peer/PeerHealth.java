@@ -57,6 +57,8 @@ final class PeerHealth {
         private long waitingSinceNanos;
         private long pingedAtNanos;
         private long heardAtNanos;
+        private long lineBusyAtNanos;
+        private boolean lineEverBusy;
         private boolean everHeard;
         private boolean silent;
         private boolean listed;
@@ -239,6 +241,17 @@ final class PeerHealth {
         // handled them.
         peer.waiting = peer.outstanding > 0;
         peer.waitingSinceNanos = peer.heardAtNanos;
+    }
+
+    /** The bytes of a long message show that the peer is alive, as an answer does. */
+    void lineIsBusy(Health peer) {
+        heard(peer);
+        peer.lineEverBusy = true;
+        peer.lineBusyAtNanos = peer.heardAtNanos;
+    }
+
+    boolean wasLineBusyWithin(Health peer, Duration time) {
+        return peer.lineEverBusy && clock.nanos() - peer.lineBusyAtNanos <= time.toNanos();
     }
 
     void timedOut(Health peer, long operationId) {

@@ -24,6 +24,24 @@ public sealed interface PeerRequest {
         return 0;
     }
 
+    /**
+     * Whether its timeout begins again if the line to the peer was busy meanwhile. That suits background work, which would be repeated or begun anew. It
+     * does not suit a request with a client's deadline, or a ping, which measures time.
+     */
+    default boolean waitsForBusyLine() {
+        if (this instanceof Replicate record) {
+            return record.cause() == Cause.HINT || record.cause() == Cause.ANTI_ENTROPY || record.moveAttempt() != null;
+        }
+        return this instanceof AskHintCredits
+                || this instanceof CompareRoots
+                || this instanceof CompareLeaves
+                || this instanceof SyncRange
+                || this instanceof StoreRecords
+                || this instanceof MoveBegin
+                || this instanceof GossipRound
+                || this instanceof OfTopology;
+    }
+
     /** About one key; other requests are about nodes or ranges of the ring. */
     sealed interface Keyed extends PeerRequest {
         /** The request is valid for any row: it is enough that the receiver may hold the key. */

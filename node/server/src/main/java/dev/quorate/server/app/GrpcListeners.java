@@ -14,6 +14,7 @@ import dev.quorate.server.grpc.calls.SharedPort;
 import dev.quorate.server.grpc.calls.UnreadableRequests;
 import dev.quorate.server.grpc.kv.KvGrpcService;
 import dev.quorate.server.grpc.peer.ConnectionLiveness;
+import dev.quorate.server.grpc.peer.PeerGrpcService;
 import dev.quorate.server.tls.Port;
 import io.grpc.BindableService;
 import io.grpc.Server;
@@ -140,6 +141,7 @@ final class GrpcListeners {
         NettyServerBuilder builder = listener(Port.PEER, settings.listen().peer(), messageBytes)
                 .channelFactory(peerPort.listenerOf(context.loop()))
                 .maxConcurrentCallsPerConnection(PEER_CALLS)
+                .addStreamTracerFactory(PeerGrpcService.arrivalTracers(context.clock()))
                 // A host without power closes no connection, and the answers for it would take memory from other peers.
                 .keepAliveTime(keepAlive.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(keepAlive.toMillis(), TimeUnit.MILLISECONDS)

@@ -153,6 +153,11 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
     }
 
     @Override
+    public void onLineBusy(NodeId peer) {
+        router.peers().onLineBusy(peer);
+    }
+
+    @Override
     public void onTime(long clusterMillis) {
         router.time().heard(clusterMillis);
     }

@@ -70,6 +70,23 @@ class MembershipTest {
     }
 
     @Test
+    void aMemberIsNotAccusedWhileGossipAndPingsWaitBehindData() {
+        MembershipWorld world = settled(1, 3);
+        world.lose((from, to, request) -> from == 3 || to == 3);
+        for (int step = 0; step < 600; step++) {
+            for (int other : List.of(1, 2)) {
+                world.node(other).seesBusyLineTo(3);
+                world.node(3).seesBusyLineTo(other);
+            }
+            world.pass(Duration.ofMillis(100));
+        }
+        assertThat(saidByAll(world)).isEmpty();
+
+        world.pass(DETECT);
+        assertThat(world.node(1).verdict(3)).as("once nothing moves").isEqualTo(Verdict.DOWN);
+    }
+
+    @Test
     void anAsymmetricLinkIsAvoidedWithoutAccusations() {
         forEachSeed(20, seed -> {
             MembershipWorld world = settled(seed, 4);

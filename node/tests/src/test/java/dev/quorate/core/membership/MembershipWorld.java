@@ -42,6 +42,10 @@ final class MembershipWorld extends Testbed<MembershipWorld.Node> {
             return membership;
         }
 
+        void seesBusyLineTo(int other) {
+            core.peers().onLineBusy(new NodeId(other));
+        }
+
         boolean reaches(int other) {
             return core.peers().reachable(new NodeId(other));
         }

@@ -118,6 +118,55 @@ class PeerCallsTest {
     }
 
     @Test
+    void aPeerWhoseLineIsBusyIsNeitherSilentNorQuiet() {
+        calls.pingAtOnce(List.of(PEER));
+        answer(last());
+        ask(PEER, LONG);
+        keepLineBusy(PEER, Duration.ofSeconds(5));
+        assertThat(calls.reachable(PEER)).isTrue();
+        assertThat(calls.isQuiet(PEER)).isFalse();
+    }
+
+    @Test
+    void backgroundWorkWaitsForABusyLineAndAClientDoesNot() {
+        ask(PEER, LONG);
+        askForCredits();
+        Sent background = last();
+        keepLineBusy(PEER, Duration.ofSeconds(20));
+        assertThat(outcomes).containsExactly(PeerCalls.CallFailure.TIMEOUT);
+        answer(background);
+        assertThat(outcomes).hasSize(2).last().isInstanceOf(PeerReply.class);
+    }
+
+    @Test
+    void backgroundWorkTimesOutOnceItsLineStandsStill() {
+        askForCredits();
+        keepLineBusy(PEER, Duration.ofSeconds(5));
+        assertThat(outcomes).isEmpty();
+        keepLineBusy(OTHER, LONG.multipliedBy(2));
+        assertThat(outcomes).containsExactly(PeerCalls.CallFailure.TIMEOUT);
+        assertThat(calls.reachable(PEER)).isFalse();
+    }
+
+    @Test
+    void aLineThatStaysBusyDoesNotKeepACallForEver() {
+        askForCredits();
+        keepLineBusy(PEER, PeerCalls.LONGEST_WAIT_FOR_LINE.plus(LONG.multipliedBy(2)));
+        assertThat(outcomes).containsExactly(PeerCalls.CallFailure.TIMEOUT);
+    }
+
+    private void askForCredits() {
+        calls.call(PEER, new PeerRequest.AskHintCredits(1, 1), LONG, outcomes::add, outcomes::add);
+    }
+
+    private void keepLineBusy(NodeId peer, Duration duration) {
+        for (long millis = 0; millis < duration.toMillis(); millis += 20) {
+            time.pass(Duration.ofMillis(20));
+            calls.onLineBusy(peer);
+        }
+    }
+
+    @Test
     void shortTimeoutsDoNotHideASilence() {
         for (int i = 0; i < 8; i++) {
             ask(PEER, Duration.ofMillis(50));

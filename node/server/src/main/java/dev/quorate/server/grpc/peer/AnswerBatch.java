@@ -18,6 +18,9 @@ final class AnswerBatch extends PeerBatch {
     /** Packed. Only another cluster gets it; otherwise it is 0. */
     long ringVersion;
 
+    /** Whether the sender is in the middle of a {@link SlowArrival}. */
+    boolean receiving;
+
     static AnswerBatch read(FieldReader in) throws IOException {
         AnswerBatch batch = new AnswerBatch();
         PeerGreeting.Builder greeting = null;
@@ -30,6 +33,7 @@ final class AnswerBatch extends PeerBatch {
                 case ExchangeResponse.RING_VERSION_FIELD_NUMBER | FIXED64 -> batch.ringVersion = in.fixed64();
                 case ExchangeResponse.SHARE_FIELD_NUMBER | VARINT -> batch.share = in.int32();
                 case ExchangeResponse.CLUSTER_MILLIS_FIELD_NUMBER | FIXED64 -> batch.clusterMillis = in.fixed64();
+                case ExchangeResponse.RECEIVING_FIELD_NUMBER | VARINT -> batch.receiving = in.bool();
                 default -> in.skip();
             }
         }
@@ -45,5 +49,6 @@ final class AnswerBatch extends PeerBatch {
         out.fixed64(ExchangeResponse.RING_VERSION_FIELD_NUMBER, ringVersion);
         writeShare(out, ExchangeResponse.SHARE_FIELD_NUMBER);
         out.fixed64(ExchangeResponse.CLUSTER_MILLIS_FIELD_NUMBER, clusterMillis);
+        out.bool(ExchangeResponse.RECEIVING_FIELD_NUMBER, receiving);
     }
 }

@@ -62,6 +62,9 @@ interface Counterpart {
     /** The other node has named its confirmed time, or 0, before the answers of the same message. */
     default void heardOfTime(long clusterMillis) {}
 
+    /** A message to or from the other node takes long, and has just made progress. */
+    default void lineIsBusy() {}
+
     /** The stream has begun or ceased to take requests, or the reason has changed. */
     default void changed() {}
 

@@ -80,6 +80,11 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     }
 
     @Override
+    public void lineIsBusy() {
+        events.onLineBusy(peer);
+    }
+
+    @Override
     public void changed() {
         transport.publish(peer);
     }

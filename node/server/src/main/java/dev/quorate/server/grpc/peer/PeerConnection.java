@@ -16,7 +16,6 @@ import dev.quorate.server.system.TransportErrors;
 import dev.quorate.server.tls.Handshakes;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.Attributes;
-import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
@@ -99,6 +98,9 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
     private boolean greeted;
     private boolean established;
     private boolean stalled;
+    /** The peer hears nothing from a node that only waits for a large answer. */
+    private boolean probeDue;
+
     private boolean ended;
     private boolean mayLackTls;
     private boolean missedItsLoop;
@@ -151,8 +153,10 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
                     .keepAliveWithoutCalls(true)
                     .build();
             channel = opened;
+            SlowArrival arrival = new SlowArrival(transport.context.clock());
+            arrival.reportTo(() -> onLoop(this::answersArriveSlowly));
             var unused = ClientCalls.asyncBidiStreamingCall(
-                    peer.introduced(opened).newCall(PeerGrpcService.EXCHANGE, CallOptions.DEFAULT), this);
+                    peer.introduced(opened).newCall(PeerGrpcService.EXCHANGE, arrival.watchingAnswers()), this);
         }));
     }
 
@@ -362,7 +366,19 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
         peerLoad = response.load;
         heardOfShare(response.share);
         peer.heardOfTime(response.clusterMillis);
+        if (response.receiving) {
+            peer.lineIsBusy();
+        }
         answered(response.answers);
+    }
+
+    private void answersArriveSlowly() {
+        if (isEstablished()) {
+            liveness.heard();
+            stalled(false);
+            probeDue = true;
+            peer.lineIsBusy();
+        }
     }
 
     /** Answers that came with the peer's requests. They are dropped if they are for an earlier connection. */
@@ -437,7 +453,8 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
             return;
         }
         stalled(state == ConnectionState.STALLED);
-        if (state != ConnectionState.ACTIVE && stream != null && stream.isReady()) {
+        if ((probeDue || state != ConnectionState.ACTIVE) && stream != null && stream.isReady()) {
+            probeDue = false;
             stream.onNext(new RequestBatch());
         }
         watch();

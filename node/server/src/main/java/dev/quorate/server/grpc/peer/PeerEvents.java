@@ -13,6 +13,9 @@ public interface PeerEvents {
     /** The peer asks for this share of its keys, from 0 to 100. */
     default void onShare(NodeId peer, int share) {}
 
+    /** A message to or from the peer takes long, and has just made progress. */
+    default void onLineBusy(NodeId peer) {}
+
     /** A peer has sent its confirmed time, or 0, with the answers that follow. */
     default void onTime(long clusterMillis) {}
 

@@ -4,6 +4,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Standstill;
@@ -17,6 +18,7 @@ import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -123,6 +125,11 @@ public final class PeerGrpcService implements BindableService {
         this.traffic = PeerTraffic.of(context.metrics());
         this.received = context.metrics().counter("peer_operations_received_total", "Requests received");
         this.malformed = context.metrics().counter("peer_operations_malformed_total", "Undecodable requests received");
+    }
+
+    /** For the listener of this service. With it, a peer learns that its large requests are arriving. */
+    public static ServerStreamTracer.Factory arrivalTracers(Clock clock) {
+        return SlowArrival.watchingRequests(clock);
     }
 
     /** Informs the members that have a stream to this loop. */

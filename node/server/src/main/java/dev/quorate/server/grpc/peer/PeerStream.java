@@ -78,6 +78,9 @@ final class PeerStream implements StreamObserver<RequestBatch> {
     private boolean drainScheduled;
     private boolean mayReceive;
     private boolean signOfLifeDue;
+    /** For the next message. */
+    private boolean receiving;
+
     private boolean closed;
     private int open;
     /** Of the operations under way and of the waiting answers. */
@@ -100,6 +103,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::drain);
         observer.setOnCancelHandler(this::close);
+        SlowArrival.reportRequestsTo(this::requestsArriveSlowly);
         boolean probes = service.links
                 .filter(port -> PeerPortGuard.shows(port.familyDigest()))
                 .isPresent();
@@ -135,6 +139,14 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         }
         mayReceive = true;
         receive();
+    }
+
+    /** The peer cannot see this itself: its socket has taken the bytes long ago, and its pings wait behind them. */
+    private void requestsArriveSlowly() {
+        liveness.heard();
+        receiving = true;
+        signOfLifeDue = true;
+        scheduleDrain();
     }
 
     private @Nullable PeerConnection oppositeConnection() {
@@ -397,6 +409,8 @@ final class PeerStream implements StreamObserver<RequestBatch> {
                 message.answers.add(answer);
             }
             heldBytes -= bytes;
+            message.receiving = receiving;
+            receiving = false;
             signOfLifeDue = false;
             sentBytes += bytes;
             observer.onNext(message);

@@ -78,6 +78,7 @@ public final class PeerFixture {
         record Lost(NodeId peer, long connection) {}
 
         final LinkedBlockingQueue<Object> events = new LinkedBlockingQueue<>();
+        final LinkedBlockingQueue<NodeId> busyLines = new LinkedBlockingQueue<>();
         final LinkedBlockingQueue<Long> ringVersions = new LinkedBlockingQueue<>();
 
         @Override
@@ -88,6 +89,11 @@ public final class PeerFixture {
         @Override
         public void onConnectionLost(NodeId peer, long connection) {
             events.add(new Lost(peer, connection));
+        }
+
+        @Override
+        public void onLineBusy(NodeId peer) {
+            busyLines.add(peer);
         }
 
         @Override

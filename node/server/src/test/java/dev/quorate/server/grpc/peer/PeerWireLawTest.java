@@ -83,6 +83,8 @@ class PeerWireLawTest {
                 request.setShare(requests.share);
                 response.setShare(requests.share);
             }
+            answers.receiving = random.nextBoolean();
+            response.setReceiving(answers.receiving);
             requests.answeredStream = anyNumber(random);
             requests.clusterMillis = anyNumber(random);
             answers.load = random.nextInt(3);
@@ -160,7 +162,7 @@ class PeerWireLawTest {
 
             assertThat(outcome(() -> {
                         AnswerBatch batch = decode(bytes, AnswerBatch::read);
-                        return List.of(common(batch), batch.load, batch.ringVersion);
+                        return List.of(common(batch), batch.load, batch.ringVersion, batch.receiving);
                     }))
                     .isEqualTo(outcome(() -> {
                         ExchangeResponse batch = specified(ExchangeResponse.getDefaultInstance(), bytes);
@@ -174,7 +176,8 @@ class PeerWireLawTest {
                                         batch.hasShare() ? batch.getShare() : 100,
                                         batch.getClusterMillis()),
                                 batch.getLoad(),
-                                batch.getRingVersion());
+                                batch.getRingVersion(),
+                                batch.getReceiving());
                     }));
         });
     }
@@ -206,7 +209,8 @@ class PeerWireLawTest {
     void theOwnCodeKnowsEveryField() {
         assertHasOnly(
                 ExchangeRequest.getDescriptor(), "greeting operations answers answered_stream share cluster_millis");
-        assertHasOnly(ExchangeResponse.getDescriptor(), "greeting answers load ring_version share cluster_millis");
+        assertHasOnly(
+                ExchangeResponse.getDescriptor(), "greeting answers load ring_version share cluster_millis receiving");
         assertHasOnly(PeerKey.getDescriptor(), "bucket key");
         assertHasOnly(Read.getDescriptor(), "key standing_for row_epoch for_touch handover");
         assertHasOnly(
