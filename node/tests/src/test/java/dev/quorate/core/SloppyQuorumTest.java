@@ -113,6 +113,22 @@ class SloppyQuorumTest {
     }
 
     @Test
+    void anOwnerGetsNoFallbackWhileTheWriteCrossesASlowLine() {
+        cluster.hold(message -> message.to().equals(third));
+        CompletableFuture<Result<ClientAnswer>> put = begin(first, "v", Mode.SLOPPY, 3, 0);
+        for (int step = 0; step < 16; step++) {
+            cluster.node(first).core().router().peers().onLineBusy(third);
+            cluster.pass(Duration.ofMillis(50));
+        }
+        assertThat(cluster.node(first).count("stand_ins_asked_total")).isZero();
+
+        cluster.pass(Duration.ofMillis(220));
+        assertThat(answer(put).report().hinted())
+                .as("once the line stands still")
+                .containsExactly(third);
+    }
+
+    @Test
     void aRetriedWriteUsesFallbacksToo() {
         cluster.hold(message -> !message.to().equals(first));
         CompletableFuture<Result<ClientAnswer>> put = begin(first, "v", Mode.SLOPPY, 3, 0, "id", 1);

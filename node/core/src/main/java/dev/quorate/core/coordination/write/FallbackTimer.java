@@ -37,6 +37,11 @@ final class FallbackTimer {
 
     void watch(WriteFanOut write) {
         permits.accrue(PER_WRITE);
+        append(write);
+        arm();
+    }
+
+    private void append(WriteFanOut write) {
         write.lateAtNanos = node.clock().nanos() + patienceNanos;
         write.watched = true;
         WriteFanOut tail = last;
@@ -47,7 +52,6 @@ final class FallbackTimer {
             tail.watchedAfter = write;
         }
         last = write;
-        arm();
     }
 
     /** Has no effect on a write that is not watched. */
@@ -95,7 +99,9 @@ final class FallbackTimer {
         long nowNanos = node.clock().nanos();
         for (WriteFanOut oldest = first; oldest != null && oldest.lateAtNanos <= nowNanos; oldest = first) {
             forget(oldest);
-            oldest.ownersAreLate();
+            if (oldest.ownersAreLate() && !oldest.watched) {
+                append(oldest);
+            }
         }
         arm();
     }

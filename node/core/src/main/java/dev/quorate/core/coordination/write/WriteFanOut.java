@@ -358,14 +358,25 @@ final class WriteFanOut {
                 overwrite);
     }
 
-    /** Owners have not answered for so long that fallbacks are asked as well. */
-    void ownersAreLate() {
+    /**
+     * Owners have not answered for so long that fallbacks are asked as well. An owner with a busy line is still receiving, and a copy for a fallback and
+     * its hint would only triple that traffic.
+     *
+     * @return whether such an owner needs another look later
+     */
+    boolean ownersAreLate() {
+        boolean lookAgain = false;
         for (Position position : positions()) {
             boolean late = !over && position.awaited == Awaited.OWNER && !quorum.isHeld(position.index);
-            if (late && coordinator.fallbackTimer.mayAsk()) {
+            if (late
+                    && node.peers()
+                            .wasLineBusyWithin(position.owner(), local.config().standInAfter())) {
+                lookAgain = true;
+            } else if (late && coordinator.fallbackTimer.mayAsk()) {
                 position.askNextFallback();
             }
         }
+        return lookAgain && !over;
     }
 
     private boolean owns() {
