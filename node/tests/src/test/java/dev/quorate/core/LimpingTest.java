@@ -128,6 +128,21 @@ class LimpingTest {
     }
 
     @Test
+    void aNodeWhosePingsWaitBehindDataIsSlowButNotCutOff() {
+        world.lose(touches(A));
+        for (int step = 0; step < 100; step++) {
+            for (int peer = 1; peer <= 3; peer++) {
+                if (peer != A) {
+                    world.router(A).peers().onLineBusy(world.node(peer).id);
+                }
+            }
+            world.pass(Duration.ofMillis(100));
+        }
+
+        assertThat(fitness(A).limp().cause()).isEqualTo(Fitness.LimpCause.NETWORK);
+    }
+
+    @Test
     void aNodeThatIsCutOffStartsNoWriteAndThenRefusesIt() {
         world.lose(touches(A));
         ClientCalls.begun(after(150, get(A)));

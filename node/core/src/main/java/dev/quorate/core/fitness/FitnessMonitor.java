@@ -214,7 +214,7 @@ public final class FitnessMonitor {
                 peers.awakeClock().overdueNanos(nowNanos),
                 networkNanos,
                 full,
-                networkNanos >= Delays.CAP_NANOS);
+                !group.hasAnsweringMajority());
     }
 
     private void reportDelay() {

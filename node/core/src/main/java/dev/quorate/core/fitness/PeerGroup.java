@@ -108,6 +108,15 @@ final class PeerGroup {
         return delays.size() < majority() ? -1 : delays.get(majority() - 1);
     }
 
+    /** This node counts too. Behind a busy line, a peer answers whatever its lag. */
+    boolean hasAnsweringMajority() {
+        int answering = 1;
+        for (NodeId peer : members) {
+            answering += peers.answering(peer) ? 1 : 0;
+        }
+        return answering >= majority();
+    }
+
     boolean hasFitPeer() {
         return members.stream().anyMatch(peer -> !isDead(peer) && (peers.share(peer) > 0 || mayHaveRecovered(peer)));
     }
