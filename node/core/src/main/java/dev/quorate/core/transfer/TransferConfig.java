@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param outgoing slots that this node copies to others at a time; a few more may wait for the ring
  * @param incoming slots that it receives at a time
  * @param forwardTimeout for the receiver to store a change; after that the transfer begins again, and clients no longer
- *     wait for it
+ *     wait for it. A busy line prolongs it
  * @param callTimeout of other messages to the receiver
  * @param retry between two attempts at a failed step
  * @param giveUpAfter time without an answer of the receiver, just before it becomes the owner, after which the transfer
