@@ -349,7 +349,7 @@ final class SituationRun implements AutoCloseable {
         }
         if (fields.has("watched") && op.endsWith("Many")) {
             relay.seen().asMap().forEach(result::add);
-            if (relay.hasLine()) {
+            if (relay.hasLine() && step.has("many")) {
                 System.out.printf(
                         "%s, %s of %s keys: %s ms, %s bytes sent, %s received%n",
                         sdk,
