@@ -77,7 +77,7 @@ final class ModelNodes implements DiskRemoval.Cluster {
 
     /** Returns whether it is complete. */
     private boolean advance(Assignment assignment) {
-        boolean delivers = assignment.request.step() == CatchUp.Step.DELIVER_HINTS;
+        boolean delivers = assignment.request.step() == CatchUp.CatchUpStep.DELIVER_HINTS;
         Instant asked = askedAt.computeIfAbsent(assignment, first -> world.now);
         boolean isDue = !world.now.isBefore(asked.plus(Duration.ofMinutes(delivers ? 2 : 1)));
         if (isDue && complete.add(assignment)) {
@@ -187,8 +187,8 @@ final class ModelNodes implements DiskRemoval.Cluster {
         SortedMap<NodeId, CatchUpReport> reports = new TreeMap<>();
         for (NodeId member : members) {
             if (runs(nodeOf(member))) {
-                boolean done =
-                        request.step() == CatchUp.Step.REPORT || advance(new Assignment(nodeOf(member), request));
+                boolean done = request.step() == CatchUp.CatchUpStep.REPORT
+                        || advance(new Assignment(nodeOf(member), request));
                 reports.put(
                         member,
                         new CatchUpReport(

@@ -173,7 +173,7 @@ class ArchitectureTest {
                                 "NodeStore StoreSession StoreJobs StoredAge PartUpload PartVerification NodeRestore",
                                 "Conversion ConversionReport MainEnvironment OldTree TableSizes",
                                 "Compactions LackOfRoom SpaceKeeper SpareFile",
-                                "ClientConnections ConnectionLiveness PeerConnector SharedPort",
+                                "ClientConnections ConnectionLiveness PeerConnector SharedPort SocketBuffers",
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText",
                                 "AcceptedConnection CertificateTime CurrentTls TransportSecurity AuditFile AuditLog",

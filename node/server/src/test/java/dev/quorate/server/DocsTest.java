@@ -63,7 +63,7 @@ class DocsTest {
                     .as("%s", page)
                     // kvctl has those.
                     .filteredOn(name -> !metrics.contains(name)
-                            && !name.matches("quorate_(backup|snapshot|machines|autoscale|redis).*"))
+                            && !name.matches("quorate_(backup|snapshot|machines|autoscale|controller|redis).*"))
                     .isEmpty();
             assertThat(found("`((?:storage|replication|handoff|transfer|limits|listen|join)\\.[a-zA-Z]+)`", page))
                     .as("%s", page)

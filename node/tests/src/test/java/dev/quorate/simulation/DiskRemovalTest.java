@@ -13,7 +13,7 @@ import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.DiskVerdict;
-import dev.quorate.core.topology.DiskVerdict.Outcome;
+import dev.quorate.core.topology.DiskVerdict.DiskOutcome;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -31,15 +31,15 @@ class DiskRemovalTest extends UnattendedCluster {
         assertThat(verdict().reason()).isEqualTo("n1 is not DOWN");
         cluster.kill(1);
         passAsking(18);
-        assertThat(verdict().outcome()).as("after a silent end").isEqualTo(Outcome.MAY_RETURN);
+        assertThat(verdict().outcome()).as("after a silent end").isEqualTo(DiskOutcome.MAY_RETURN);
 
         cluster.revive(1);
         pass(4);
         cluster.kill(1);
         passAsking(18);
-        assertThat(verdict().outcome()).isEqualTo(Outcome.MAY_RETURN);
+        assertThat(verdict().outcome()).isEqualTo(DiskOutcome.MAY_RETURN);
         passAsking(15);
-        assertThat(verdict().outcome()).isEqualTo(Outcome.SAFE);
+        assertThat(verdict().outcome()).isEqualTo(DiskOutcome.SAFE);
     }
 
     @Test
@@ -52,7 +52,7 @@ class DiskRemovalTest extends UnattendedCluster {
         stopInGoodOrder();
         assertThat(cluster.replicas(keyOf("alone"))).allMatch(siblings -> siblings.size() == 1);
         passAsking(9);
-        assertThat(verdict().outcome()).isEqualTo(Outcome.SAFE);
+        assertThat(verdict().outcome()).isEqualTo(DiskOutcome.SAFE);
     }
 
     @Test
@@ -63,7 +63,7 @@ class DiskRemovalTest extends UnattendedCluster {
         IntStream.range(0, 200).forEach(number -> put(1, "key" + number, Consistency.ONE));
         stopInGoodOrder(this::writeSome);
         passAsking(6);
-        assertThat(verdict().outcome()).isIn(Outcome.SAFE, Outcome.CATCHING_UP);
+        assertThat(verdict().outcome()).isIn(DiskOutcome.SAFE, DiskOutcome.CATCHING_UP);
     }
 
     @Test
@@ -79,7 +79,7 @@ class DiskRemovalTest extends UnattendedCluster {
             writeSome();
             fleet.world().pass(100 * MILLI);
         }
-        assertThat(verdict().outcome()).isEqualTo(Outcome.SAFE);
+        assertThat(verdict().outcome()).isEqualTo(DiskOutcome.SAFE);
     }
 
     private void writeSome() {
@@ -94,7 +94,7 @@ class DiskRemovalTest extends UnattendedCluster {
         stopInGoodOrder();
         acceptWrites(2, 3);
         passAsking(9);
-        assertThat(verdict().outcome()).as("with a note").isEqualTo(Outcome.MAY_RETURN);
+        assertThat(verdict().outcome()).as("with a note").isEqualTo(DiskOutcome.MAY_RETURN);
     }
 
     @Test
@@ -105,7 +105,7 @@ class DiskRemovalTest extends UnattendedCluster {
         pass(4);
         cluster.kill(1);
         passAsking(15);
-        assertThat(verdict().outcome()).isEqualTo(Outcome.MAY_RETURN);
+        assertThat(verdict().outcome()).isEqualTo(DiskOutcome.MAY_RETURN);
     }
 
     @Test
@@ -126,7 +126,7 @@ class DiskRemovalTest extends UnattendedCluster {
         for (int second = 0; second < 60 && !verdict().isSafe(); second++) {
             pass(1);
         }
-        assertThat(verdict().outcome()).isEqualTo(Outcome.SAFE);
+        assertThat(verdict().outcome()).isEqualTo(DiskOutcome.SAFE);
         assertThat(cluster.replicas(keyOf(key))).allMatch(siblings -> siblings.size() == 1);
     }
 
@@ -144,7 +144,7 @@ class DiskRemovalTest extends UnattendedCluster {
 
         acceptWrites(3);
         passAsking(10);
-        assertThat(verdict().outcome()).isEqualTo(Outcome.SAFE);
+        assertThat(verdict().outcome()).isEqualTo(DiskOutcome.SAFE);
     }
 
     @Test

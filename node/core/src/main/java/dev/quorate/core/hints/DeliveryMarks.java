@@ -40,7 +40,7 @@ final class DeliveryMarks {
         Long earliest = unmet.get(owner);
         if (earliest != null) {
             waiting.forEach(other -> unmet.merge(other, earliest, Math::min));
-            passes.keySet().retainAll(Set.of(owner));
+            passes.keySet().removeIf(other -> !other.equals(owner));
         }
     }
 

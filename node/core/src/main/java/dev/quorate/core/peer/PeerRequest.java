@@ -441,12 +441,12 @@ public sealed interface PeerRequest {
      * @param absent null for a disk that has never had a member
      * @param heartbeat its last one, which names this absence
      */
-    record CatchUp(@Nullable NodeId absent, long heartbeat, Step step) implements OfMembership {
+    record CatchUp(@Nullable NodeId absent, long heartbeat, CatchUpStep step) implements OfMembership {
         /** For a node that is not in the ring, and so never runs again. */
         public static final long NO_HEARTBEAT = Long.MAX_VALUE;
 
         /** In this order. */
-        public enum Step {
+        public enum CatchUpStep {
             REPORT,
             /** Deliver the hints that wait at the first such request, except those for the absent member. */
             DELIVER_HINTS,

@@ -14,7 +14,7 @@ public final class WaitingRead implements WaitingCall {
     private static final int AGE_DIVISOR = 4;
 
     /** The read as its connection knows it. */
-    public interface Read {
+    public interface PendingRead {
         String user();
 
         /** When it first started. */
@@ -38,12 +38,12 @@ public final class WaitingRead implements WaitingCall {
 
     private final ClientQueue queue;
     private final Clock clock;
-    private final Read read;
+    private final PendingRead read;
     private final long bytes;
     private final long notBeforeNanos;
     private boolean waiting = true;
 
-    private WaitingRead(ClientQueue queue, Clock clock, Read read, long requestBytes) {
+    private WaitingRead(ClientQueue queue, Clock clock, PendingRead read, long requestBytes) {
         this.queue = queue;
         this.clock = clock;
         this.read = read;
@@ -54,7 +54,7 @@ public final class WaitingRead implements WaitingCall {
     }
 
     /** Refuses the read at once if the queue has no memory for its request either. */
-    public static void enter(ClientQueue queue, Clock clock, Read read, long requestBytes) {
+    public static void enter(ClientQueue queue, Clock clock, PendingRead read, long requestBytes) {
         if (queue.isFull()) {
             read.refuse();
             return;

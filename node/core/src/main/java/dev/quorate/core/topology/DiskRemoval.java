@@ -81,20 +81,20 @@ public final class DiskRemoval {
             done.accept(DiskVerdict.safe(member + " has left, and has handed over all its data"));
             return;
         }
-        Question question = new Question(member, done);
+        DiskQuestion question = new DiskQuestion(member, done);
         if (!question.isBlocked(DiskReports.NOT_ASKED)) {
             cluster.askDisks(question::askForHints);
         }
     }
 
     /** One call. Its answer holds only for the ring and the member's heartbeat with which it began. */
-    private final class Question {
+    private final class DiskQuestion {
         private final @Nullable NodeId member;
         private final Consumer<DiskVerdict> done;
         private final RingState ring = cluster.ring();
         private final long heartbeat;
 
-        Question(@Nullable NodeId member, Consumer<DiskVerdict> done) {
+        DiskQuestion(@Nullable NodeId member, Consumer<DiskVerdict> done) {
             this.member = member;
             this.done = done;
             this.heartbeat = lastHeartbeat();
@@ -165,7 +165,7 @@ public final class DiskRemoval {
             }
             // Until then, the member's last writes may still be on their way to fallbacks.
             boolean isSettled = timeLeft(true).isZero();
-            poll(isSettled ? CatchUp.Step.DELIVER_HINTS : CatchUp.Step.REPORT, disks, reports -> {
+            poll(isSettled ? CatchUp.CatchUpStep.DELIVER_HINTS : CatchUp.CatchUpStep.REPORT, disks, reports -> {
                 boolean clean = reports.stream().anyMatch(CatchUpReport::stoppedCleanly);
                 Duration left = timeLeft(clean);
                 if (!isSettled || !left.isZero()) {
@@ -181,7 +181,7 @@ public final class DiskRemoval {
 
         /** Only now, since an earlier exchange would miss what the hints have brought. */
         private void askForExchanges(DiskReports disks) {
-            poll(CatchUp.Step.EXCHANGE, disks, reports -> {
+            poll(CatchUp.CatchUpStep.EXCHANGE, disks, reports -> {
                 if (isComplete(reports, "kvctl repair status")) {
                     done.accept(
                             DiskVerdict.safe("the other members have delivered their hints, and compared their data"));
@@ -201,7 +201,7 @@ public final class DiskRemoval {
         }
 
         /** Gives the answer itself, unless all other members report on the same ring and the same absence. */
-        private void poll(CatchUp.Step step, DiskReports disks, Consumer<List<CatchUpReport>> then) {
+        private void poll(CatchUp.CatchUpStep step, DiskReports disks, Consumer<List<CatchUpReport>> then) {
             List<NodeId> others = checks(disks).othersThan(member);
             cluster.ask(others, new CatchUp(member, heartbeat, step), reports -> {
                 for (NodeId other : others) {

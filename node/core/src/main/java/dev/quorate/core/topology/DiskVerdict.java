@@ -9,9 +9,9 @@ import java.time.Duration;
  * @param next the command to run next; empty if none is needed
  * @param timeLeft zero unless the outcome is {@code MAY_RETURN}
  */
-public record DiskVerdict(Outcome outcome, String reason, String next, Duration timeLeft) {
+public record DiskVerdict(DiskOutcome outcome, String reason, String next, Duration timeLeft) {
     /** The disk has to stay for all but the first. */
-    public enum Outcome {
+    public enum DiskOutcome {
         SAFE,
         /** Its member has not been away for long enough. */
         MAY_RETURN,
@@ -22,22 +22,22 @@ public record DiskVerdict(Outcome outcome, String reason, String next, Duration 
     }
 
     static DiskVerdict safe(String reason) {
-        return new DiskVerdict(Outcome.SAFE, reason, "", Duration.ZERO);
+        return new DiskVerdict(DiskOutcome.SAFE, reason, "", Duration.ZERO);
     }
 
     static DiskVerdict mayReturn(String reason, Duration timeLeft) {
-        return new DiskVerdict(Outcome.MAY_RETURN, reason, "", timeLeft);
+        return new DiskVerdict(DiskOutcome.MAY_RETURN, reason, "", timeLeft);
     }
 
     static DiskVerdict catchingUp(String reason, String next) {
-        return new DiskVerdict(Outcome.CATCHING_UP, reason, next, Duration.ZERO);
+        return new DiskVerdict(DiskOutcome.CATCHING_UP, reason, next, Duration.ZERO);
     }
 
     static DiskVerdict blocked(String reason, String next) {
-        return new DiskVerdict(Outcome.BLOCKED, reason, next, Duration.ZERO);
+        return new DiskVerdict(DiskOutcome.BLOCKED, reason, next, Duration.ZERO);
     }
 
     public boolean isSafe() {
-        return outcome == Outcome.SAFE;
+        return outcome == DiskOutcome.SAFE;
     }
 }

@@ -53,7 +53,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
      *
      * @param incomplete whether a plain write needs a second copy even if it is alone
      */
-    private record Replicated(
+    private record SentRecord(
             Dot dot,
             CausalContext context,
             @Nullable VersionedObject siblings,
@@ -99,7 +99,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private int expirySeconds;
 
     // REPLICATING sets these.
-    private @Nullable Replicated replicated;
+    private @Nullable SentRecord replicated;
     private @Nullable ReplicaTimes times;
     private boolean missedMark;
 
@@ -125,7 +125,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         this.owners = local.ownership().writeOwners(key, hash);
         this.begunNanos = node.clock().nanos();
         this.deadlineNanos = begunNanos + timeout.toNanos();
-        this.asOf = start.kind() == WriteStart.Kind.REWRITE
+        this.asOf = start.kind() == WriteStart.StartKind.REWRITE
                 ? start.asOf()
                 : ring.version().packed();
         Bucket bucket = local.keyspace().bucketOf(key);
@@ -144,7 +144,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 this);
         boolean plainFirstCopy = plain && !start.isSecondCopy();
         this.followUp = plainFirstCopy
-                ? semantics.followUp(command, start.kind() == WriteStart.Kind.REPLICATE_AGAIN)
+                ? semantics.followUp(command, start.kind() == WriteStart.StartKind.REPLICATE_AGAIN)
                 : FollowUp.NONE;
         this.tally = plainFirstCopy ? plainTally() : conditionalTally();
         this.lone = LoneCopy.of(local, fanOut.quorum().required(), owners.size());
@@ -161,7 +161,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     /** Makes the checks that need no record, then writes. */
     void begin() {
-        if (start.kind() == WriteStart.Kind.REPLICATE_AGAIN) {
+        if (start.kind() == WriteStart.StartKind.REPLICATE_AGAIN) {
             enter(WritePhase.BUILDING);
             withRecord(this::replicateAgain);
             return;
@@ -170,9 +170,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         Failure early = unsafeRetry != null ? unsafeRetry : refuseEarly();
         if (early != null) {
             finish(Result.failed(early));
-        } else if (start.kind() == WriteStart.Kind.ADD_AGAIN) {
+        } else if (start.kind() == WriteStart.StartKind.ADD_AGAIN) {
             observeAndWrite();
-        } else if (plain || start.kind() == WriteStart.Kind.REWRITE) {
+        } else if (plain || start.kind() == WriteStart.StartKind.REWRITE) {
             write();
         } else if (semantics.readsFirst(command)) {
             observeAndWrite();
@@ -473,7 +473,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         boolean withAll = command.returnSiblings() && coordinator.sizes.fits(object, key);
         CausalContext context =
                 withAll ? local.versions().readContext(object) : contextOfAnswer(effective, dot, object);
-        replicated = new Replicated(
+        replicated = new SentRecord(
                 dot,
                 context,
                 withAll ? object : command.returnSiblings() ? itselfAlone(object, dot, context) : null,
@@ -561,7 +561,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         if (isFinished()) {
             return;
         }
-        Replicated written = Objects.requireNonNull(replicated);
+        SentRecord written = Objects.requireNonNull(replicated);
         if (missedMark) {
             end();
             coordinator.rewrites.addAgain(command, hash, deadlineNanos, done);

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param superseded what the write replaces beyond what its command says
  * @param asOf the version of the ring under which the first copy was made; counts only for a rewrite
  */
-record WriteStart(Kind kind, @Nullable Dot dot, CausalContext superseded, Overwrite overwrite, long asOf) {
-    private static final WriteStart FIRST = of(Kind.FIRST);
-    private static final WriteStart RETRY = of(Kind.RETRY);
+record WriteStart(StartKind kind, @Nullable Dot dot, CausalContext superseded, Overwrite overwrite, long asOf) {
+    private static final WriteStart FIRST = of(StartKind.FIRST);
+    private static final WriteStart RETRY = of(StartKind.RETRY);
 
-    enum Kind {
+    enum StartKind {
         FIRST,
         /** The client repeats a write that this node does not know. */
         RETRY,
@@ -30,7 +30,7 @@ record WriteStart(Kind kind, @Nullable Dot dot, CausalContext superseded, Overwr
         ADD_AGAIN
     }
 
-    private static WriteStart of(Kind kind) {
+    private static WriteStart of(StartKind kind) {
         return new WriteStart(kind, null, CausalContext.EMPTY, Overwrite.UNKNOWN, 0);
     }
 
@@ -40,28 +40,28 @@ record WriteStart(Kind kind, @Nullable Dot dot, CausalContext superseded, Overwr
     }
 
     static WriteStart rebuild(RequestLedger.KnownWrite earlier) {
-        return new WriteStart(Kind.REBUILD, earlier.dot(), earlier.effective(), Overwrite.UNKNOWN, 0);
+        return new WriteStart(StartKind.REBUILD, earlier.dot(), earlier.effective(), Overwrite.UNKNOWN, 0);
     }
 
     static WriteStart replicateAgain(RequestLedger.KnownWrite earlier) {
-        return new WriteStart(Kind.REPLICATE_AGAIN, earlier.dot(), earlier.effective(), earlier.overwrite(), 0);
+        return new WriteStart(StartKind.REPLICATE_AGAIN, earlier.dot(), earlier.effective(), earlier.overwrite(), 0);
     }
 
     /** @param read what the copy supersedes beside this node's record */
     static WriteStart rewrite(CausalContext read, long firstAsOf) {
-        return new WriteStart(Kind.REWRITE, null, read, Overwrite.REWRITTEN, firstAsOf);
+        return new WriteStart(StartKind.REWRITE, null, read, Overwrite.REWRITTEN, firstAsOf);
     }
 
     static WriteStart addAgain() {
-        return of(Kind.ADD_AGAIN);
+        return of(StartKind.ADD_AGAIN);
     }
 
     boolean isSecondCopy() {
-        return kind == Kind.REWRITE || kind == Kind.ADD_AGAIN;
+        return kind == StartKind.REWRITE || kind == StartKind.ADD_AGAIN;
     }
 
     /** Whether a new dot is minted although an earlier attempt may have been applied. */
     boolean mayDuplicate() {
-        return kind == Kind.RETRY || kind == Kind.REBUILD;
+        return kind == StartKind.RETRY || kind == StartKind.REBUILD;
     }
 }

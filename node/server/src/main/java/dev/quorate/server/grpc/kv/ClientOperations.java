@@ -31,7 +31,7 @@ import dev.quorate.server.grpc.monitoring.SlowRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes clients' operations of all kinds of calls to core: with rights, admission, latency, and a status for each failure. */
@@ -392,7 +392,13 @@ public final class ClientOperations {
         ClientConnection from = call.connection();
         long startNanos = context.clock().nanos();
         if (kind.isGet() && admission.lacksMemory(from)) {
-            new DeferredRead<>(call, kind, bucket, key, operation, timeout, requestBytes, recipient, startNanos)
+            new DeferredRead<>(
+                            call,
+                            timeout,
+                            requestBytes,
+                            recipient,
+                            startNanos,
+                            (left, to) -> run(call, kind, bucket, key, operation, left, requestBytes, to))
                     .await(0);
             return;
         }
@@ -435,7 +441,13 @@ public final class ClientOperations {
                     from.answered(refusedBytes);
                 }
                 if (waits) {
-                    new DeferredRead<>(call, kind, bucket, key, operation, timeout, requestBytes, recipient, startNanos)
+                    new DeferredRead<>(
+                                    call,
+                                    timeout,
+                                    requestBytes,
+                                    recipient,
+                                    startNanos,
+                                    (left, to) -> run(call, kind, bucket, key, operation, left, requestBytes, to))
                             .await(refusedBytes);
                     return;
                 }
@@ -452,9 +464,9 @@ public final class ClientOperations {
     }
 
     /** A get that waits for memory, since its client could not know the size of the value. It is the recipient of its own further starts. */
-    private final class DeferredRead<A> implements WaitingRead.Read, Recipient<A> {
+    private final class DeferredRead<A> implements WaitingRead.PendingRead, Recipient<A> {
         private final CallContext call;
-        private final Consumer<@Nullable Duration> again;
+        private final BiConsumer<@Nullable Duration, Recipient<A>> again;
         private final @Nullable Duration timeout;
         private final long requestBytes;
         private final Recipient<A> recipient;
@@ -463,17 +475,14 @@ public final class ClientOperations {
 
         DeferredRead(
                 CallContext call,
-                OperationKind kind,
-                String bucket,
-                @Nullable Bytes key,
-                Operation<A> operation,
                 @Nullable Duration timeout,
                 long requestBytes,
                 Recipient<A> recipient,
-                long startedNanos) {
+                long startedNanos,
+                BiConsumer<@Nullable Duration, Recipient<A>> again) {
             DeferredRead<A> earlier = recipient instanceof DeferredRead<A> read ? read : null;
             this.call = call;
-            this.again = left -> run(call, kind, bucket, key, operation, left, requestBytes, this);
+            this.again = again;
             this.requestBytes = requestBytes;
             this.timeout = earlier == null ? timeout : earlier.timeout;
             this.recipient = earlier == null ? recipient : earlier.recipient;
@@ -511,7 +520,7 @@ public final class ClientOperations {
         @Override
         public void startAgain(@Nullable Duration left) {
             recipient.waits(false);
-            again.accept(left);
+            again.accept(left, this);
         }
 
         @Override

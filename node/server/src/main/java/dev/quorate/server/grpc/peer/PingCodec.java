@@ -31,10 +31,10 @@ final class PingCodec {
     static PeerRequest decode(Ping message) {
         if (message.hasCatchUp()) {
             CatchUp request = message.getCatchUp();
-            PeerRequest.CatchUp.Step step = switch (request.getStep()) {
-                case STEP_UNSPECIFIED -> PeerRequest.CatchUp.Step.REPORT;
-                case STEP_DELIVER_HINTS -> PeerRequest.CatchUp.Step.DELIVER_HINTS;
-                case STEP_EXCHANGE -> PeerRequest.CatchUp.Step.EXCHANGE;
+            PeerRequest.CatchUp.CatchUpStep step = switch (request.getStep()) {
+                case STEP_UNSPECIFIED -> PeerRequest.CatchUp.CatchUpStep.REPORT;
+                case STEP_DELIVER_HINTS -> PeerRequest.CatchUp.CatchUpStep.DELIVER_HINTS;
+                case STEP_EXCHANGE -> PeerRequest.CatchUp.CatchUpStep.EXCHANGE;
                 case UNRECOGNIZED -> throw new IllegalArgumentException("unknown step " + request.getStepValue());
             };
             return new PeerRequest.CatchUp(PeerCodec.node(request.getAbsent()), request.getHeartbeat(), step);

@@ -375,7 +375,7 @@ class PeerCodecLawTest {
                 new PeerRequest.CatchUp(
                         random.nextBoolean() ? null : new NodeId(3),
                         random.nextBoolean() ? PeerRequest.CatchUp.NO_HEARTBEAT : random.nextInt(100),
-                        PeerRequest.CatchUp.Step.values()[random.nextInt(3)]);
+                        PeerRequest.CatchUp.CatchUpStep.values()[random.nextInt(3)]);
         };
     }
 

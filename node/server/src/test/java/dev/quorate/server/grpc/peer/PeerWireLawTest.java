@@ -47,7 +47,7 @@ class PeerWireLawTest {
     private static final Set<String> RARE = Stream.of(PeerOperation.getDescriptor(), PeerAnswer.getDescriptor())
             .flatMap(type -> type.getRealOneofs().get(0).getFields().stream())
             .map(FieldDescriptor::getName)
-            .filter(name -> !List.of("read", "replicate", "vote", "replicated", "voted", "ping", "refused")
+            .filter(name -> !List.of("read", "replicate", "vote", "replicated", "voted", "refused")
                     .contains(name))
             .collect(Collectors.toSet());
 
