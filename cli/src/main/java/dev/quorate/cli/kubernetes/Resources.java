@@ -40,7 +40,7 @@ record Resources(
     }
 
     /** @param problem why it does not run, in the words of the scheduler or the kubelet */
-    record Pod(Ref ref, String revision, Phase phase, String problem) {
+    record Pod(Ref ref, String revision, Pod.Phase phase, String problem) {
         enum Phase {
             UNSCHEDULED,
             /** It has a machine, but the node's container does not run. */
@@ -56,11 +56,11 @@ record Resources(
 
         /** Any new pod lacks a machine for a moment. This one was refused by the scheduler. */
         boolean isUnschedulable() {
-            return phase == Phase.UNSCHEDULED && !problem.isEmpty();
+            return phase == Pod.Phase.UNSCHEDULED && !problem.isEmpty();
         }
 
         boolean runs() {
-            return phase == Phase.RUNNING || phase == Phase.READY;
+            return phase == Pod.Phase.RUNNING || phase == Pod.Phase.READY;
         }
     }
 
@@ -72,7 +72,7 @@ record Resources(
      */
     record Claim(
             Ref ref,
-            Phase phase,
+            Claim.Phase phase,
             Size size,
             boolean mounted,
             String lostMachine,
@@ -95,11 +95,11 @@ record Resources(
         }
 
         boolean bound() {
-            return phase == Phase.BOUND;
+            return phase == Claim.Phase.BOUND;
         }
 
         boolean terminating() {
-            return phase == Phase.TERMINATING;
+            return phase == Claim.Phase.TERMINATING;
         }
 
         String pod() {

@@ -1,7 +1,5 @@
 package dev.quorate.sdk.transport;
 
-import java.util.concurrent.ThreadLocalRandom;
-
 /**
  * Where a client gets its time: its clocks, its timers and the limits of its threads' waits. Only the timers inside gRPC and the end of the client's thread go
  * by the machine's time regardless. Thread-safe.
@@ -21,9 +19,7 @@ public interface ClientTime {
     long wallMillis();
 
     /** From 0 up to 1: by how much a pause is lengthened. */
-    default double random() {
-        return ThreadLocalRandom.current().nextDouble();
-    }
+    double random();
 
     /** Runs the task on the loop. Throws {@link java.util.concurrent.RejectedExecutionException} once that is closed. */
     void schedule(ClientLoop loop, Runnable task, long delayNanos);

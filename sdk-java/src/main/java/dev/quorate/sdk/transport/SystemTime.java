@@ -3,6 +3,7 @@ package dev.quorate.sdk.transport;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The machine's time. A program loads no other {@link ClientTime}, so the JIT compiler inlines these methods. */
 final class SystemTime implements ClientTime {
@@ -14,6 +15,11 @@ final class SystemTime implements ClientTime {
     @Override
     public long wallMillis() {
         return System.currentTimeMillis();
+    }
+
+    @Override
+    public double random() {
+        return ThreadLocalRandom.current().nextDouble();
     }
 
     @Override

@@ -59,7 +59,7 @@ class MethodRightsTest {
     void administrationNeedsAnAdminAndIsAuditedUnlessItOnlyReads() {
         for (String method : MethodRights.methods()) {
             // GetFamily reads secrets. A renewal only prolongs a reservation that was audited.
-            if (method.matches("quorate\\.admin\\..*/(Get(?!Family)|List|Inspect|Await|Renew).*")) {
+            if (method.matches("quorate\\.admin\\..*/(Get(?!Family)|List|Inspect|Check|Await|Renew).*")) {
                 assertThat(MethodRights.of(method)).as(method).isIn(Need.ADMIN, Need.FOUNDING);
             } else if (method.startsWith("quorate.admin.")) {
                 assertThat(MethodRights.of(method)).as(method).isIn(Need.AUDITED, Need.FOUNDING);

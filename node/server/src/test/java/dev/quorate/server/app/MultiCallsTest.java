@@ -81,7 +81,7 @@ class MultiCallsTest {
     }
 
     @Test
-    void unreadOutcomesOfAStreamCountLikeOperations(@TempDir Path folder) throws Exception {
+    void unreadOutcomesOfAStreamCountAndLeaveRoomForOtherClients(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 1, BOUNDS)) {
             KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(1);
             ByteString name = ByteString.copyFromUtf8("k");
@@ -100,18 +100,16 @@ class MultiCallsTest {
                 batch.addOperations(
                         PipelineRequest.Operation.newBuilder().setId(id).setGet(get));
             }
-            // What the connection itself takes in, and then what nobody takes: how many of a batch are refused because
-            // the others fill the bound for a moment is up to the scheduler.
+            // What the connection itself takes in, and then what nobody takes. Its reads wait once it holds half as
+            // much as is free.
             awaitNodes().until(() -> {
                 stream.sendMessage(batch.build());
-                return nodes.metric(1, OPERATIONS) >= 1 << 20;
+                return nodes.metric(1, OPERATIONS) > (1 << 20) / 4;
             });
-            assertThatThrownBy(() -> kv.get(get))
-                    .isInstanceOf(StatusRuntimeException.class)
-                    .hasMessageContaining("RESOURCE_EXHAUSTED");
+            assertThat(kv.get(get).getSiblingsCount()).isEqualTo(1);
+            assertThat(nodes.metric(1, OPERATIONS)).isLessThan(1 << 20);
             stream.cancel("no longer wanted", null);
             awaitNodes().until(() -> nodes.metric(1, OPERATIONS) == 0);
-            assertThat(kv.get(get).getSiblingsCount()).isEqualTo(1);
             assertThat(nodes.fatal).isEmpty();
         }
     }
