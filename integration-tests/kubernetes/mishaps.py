@@ -36,7 +36,7 @@ def remove_machines(site: Chart, pods: list[Pod]) -> None:
 
 
 def switched_off(site: Chart) -> str:
-    """All machines and their Nodes are away for longer than replaceAfter. The zone that took the last writes returns late, and keeps its claims."""
+    """All machines and Nodes are away for longer than replaceAfter. The zone with the last writes returns late, and keeps its claims."""
     site.values |= {"nodes.min": 4, "nodes.replaceAfter": "40s"}
     serve_from_local_disks(site)
     claims, pods = site.claims(), site.nodes()
