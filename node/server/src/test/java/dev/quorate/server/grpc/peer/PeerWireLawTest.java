@@ -147,7 +147,7 @@ class PeerWireLawTest {
                             PeerRequest.Read.class,
                             PeerRequest.Replicate.class,
                             PeerRequest.Vote.class,
-                            PeerRequest.Ping.class,
+                            PeerRequest.CatchUp.class,
                             PeerReply.ReadReply.class,
                             PeerReply.Replicated.class,
                             PeerReply.VoteCast.class,
