@@ -87,6 +87,20 @@ void test('a read is hedged when its node announces the share 0', async (context
   assert.deepEqual(received(), [1, 1, 0]);
 });
 
+void test('a latest value stays for 500 ms at a node that announces the share 0', async (context) => {
+  const { a, session, bucket, pass, first, received } = await cluster(context);
+  a.hold();
+  const put = bucket('profiles').put('key', 'value');
+  await pass(5);
+  a.announce(0);
+  await until(() => first.share === 0);
+  await pass(400);
+  assert.equal(session.counters.retries, 0);
+  await pass(250);
+  await put;
+  assert.deepEqual(received(), [1, 1, 0]);
+});
+
 for (const pings of [true, false]) {
   void test(`a read is hedged after 500 ms at a node that answers ${pings ? 'pings' : 'other calls'}`, async (context) => {
     const { a, session, bucket, pass, first } = await cluster(context, { pings });

@@ -47,6 +47,7 @@ final class Engine implements Cluster.Listener {
     private volatile boolean closed;
     private long requests;
     private long retries;
+    private int startingBatches;
 
     Engine(ClientSettings settings) {
         this.settings = settings;
@@ -280,9 +281,27 @@ final class Engine implements Cluster.Listener {
         return cluster;
     }
 
-    /** Of all calls that have not ended. */
+    /** Of all calls that have not ended. The largest number while a batch has calls still to come, which will share the line too. */
     long requestBytes() {
-        return live.requestBytes();
+        return startingBatches > 0 ? Long.MAX_VALUE : live.requestBytes();
+    }
+
+    /** Runs on the calling thread what submits the writes of a batch. Its first ones may leave before the later ones are encoded. */
+    void startBatch(Runnable submitAll) {
+        countStartingBatches(1);
+        try {
+            submitAll.run();
+        } finally {
+            countStartingBatches(-1);
+        }
+    }
+
+    private void countStartingBatches(int change) {
+        try {
+            loop.execute(() -> startingBatches += change);
+        } catch (RejectedExecutionException closedLoop) {
+            // No call leaves any more.
+        }
     }
 
     void countRetry() {

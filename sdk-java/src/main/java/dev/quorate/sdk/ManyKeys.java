@@ -82,6 +82,25 @@ final class ManyKeys<T> {
             List<Map.Entry<K, byte[]>> keys, Starter<K, T> call, @Nullable Duration timeout, boolean mayHaveWritten) {
         waiting.refuseLoopThread();
         Map<K, CompletableFuture<Versioned<T>>> pending = new LinkedHashMap<>();
+        if (mayHaveWritten && keys.size() > 1) {
+            engine.startBatch(() -> startAll(keys, call, pending));
+        } else {
+            startAll(keys, call, pending);
+        }
+        long giveUpAtNanos = waiting.giveUpAtNanos(timeout);
+        Map<K, Outcome<T>> outcomes = new LinkedHashMap<>();
+        pending.forEach((key, future) -> {
+            try {
+                outcomes.put(key, new Outcome.Ok<>(waiting.await(future, giveUpAtNanos, mayHaveWritten)));
+            } catch (QuorateException failure) {
+                outcomes.put(key, new Outcome.Failed<>(failure));
+            }
+        });
+        return outcomes;
+    }
+
+    private <K> void startAll(
+            List<Map.Entry<K, byte[]>> keys, Starter<K, T> call, Map<K, CompletableFuture<Versioned<T>>> pending) {
         // Where one has waited in vain for room and no other call has started meanwhile, the client is stuck: ten
         // thousand others must not wait one after the other.
         boolean wait = true;
@@ -94,15 +113,5 @@ final class ManyKeys<T> {
             pending.put(key.getKey(), started);
             wait &= !waiting.isOverloaded(started) || engine.requests() != requestsBefore;
         }
-        long giveUpAtNanos = waiting.giveUpAtNanos(timeout);
-        Map<K, Outcome<T>> outcomes = new LinkedHashMap<>();
-        pending.forEach((key, future) -> {
-            try {
-                outcomes.put(key, new Outcome.Ok<>(waiting.await(future, giveUpAtNanos, mayHaveWritten)));
-            } catch (QuorateException failure) {
-                outcomes.put(key, new Outcome.Failed<>(failure));
-            }
-        });
-        return outcomes;
     }
 }

@@ -532,7 +532,8 @@ class LateNodeTest implements Closeable {
         await().until(() -> sick.count("put") == 1);
         greet(fit);
 
-        assertNextAttemptAfter(Duration.ofSeconds(1));
+        // A silence begins after the round trip. Without a pong, the wait for the greeting stands in for that.
+        assertNextAttemptAfter(Duration.ofMillis(1_200));
 
         assertThat(write.join().report().coordinator()).isEqualTo(fit.id);
     }
