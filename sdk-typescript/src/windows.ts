@@ -2,7 +2,7 @@ import { QuorateError } from './errors.js';
 import type { AttemptWindow } from './generated/quorate/kv/v1/kv_service.js';
 import type { Response } from './protocol.js';
 import { NOTHING_WRITTEN } from './reasons.js';
-import { LEAST_BYTES } from './transport/limit.js';
+import { MIN_BYTES } from './transport/limit.js';
 
 const FIRST_LENGTH_MILLIS = 500;
 const LONGEST_MILLIS = 8000;
@@ -11,15 +11,15 @@ const LONGEST_WAIT_MILLIS = 1000;
 /** So many attempts that have missed their windows are repeated at once and for free. */
 const FREE_MISSES = 6;
 export const BYTES_PER_MILLI = 1000;
-const LONGEST_TRANSFER_MILLIS = 4000;
+const MAX_TRANSFER_MILLIS = 4000;
 
 /**
  * Returns how long a message may take on a line of 8 Mbit/s. A large one shares the line with the messages for the
  * other nodes, until all requests of the client are sent.
  */
 export function transferMillis(messageBytes: number, clientBytes: number, nodes: number): number {
-  const sharedBytes = messageBytes > LEAST_BYTES ? Math.min(clientBytes, messageBytes * nodes) : 0;
-  return Math.min(Math.floor(Math.max(messageBytes, sharedBytes) / BYTES_PER_MILLI), LONGEST_TRANSFER_MILLIS);
+  const sharedBytes = messageBytes > MIN_BYTES ? Math.min(clientBytes, messageBytes * nodes) : 0;
+  return Math.min(Math.floor(Math.max(messageBytes, sharedBytes) / BYTES_PER_MILLI), MAX_TRANSFER_MILLIS);
 }
 
 /**
@@ -55,7 +55,7 @@ export class Windows {
   /** By how much the next window would begin later than a node waits for it. A wrong clock is not waited out. */
   get excessMillis(): number {
     const millis = this.until - this.openedAtNodeMillis - (performance.now() - this.openedAt) - LONGEST_WAIT_MILLIS;
-    return millis > 0 && millis <= LONGEST_TRANSFER_MILLIS + LONGEST_MILLIS ? millis : 0;
+    return millis > 0 && millis <= MAX_TRANSFER_MILLIS + LONGEST_MILLIS ? millis : 0;
   }
 
   /** Returns what the result of the attempt with that window counts as. */

@@ -2,8 +2,8 @@
 
 import math
 
-LEAST_CALLS = 64
-LEAST_BYTES = 64 << 10
+MIN_CALLS = 64
+MIN_BYTES = 64 << 10
 QUEUE_SECONDS = 0.25
 
 
@@ -33,7 +33,7 @@ class SendLimit:
         """A request that is larger than the limit leaves alone."""
         calls, total = self._calls, self._bytes + size
         return not calls or (
-            (calls < LEAST_CALLS or calls < self._succeeded_calls) and (total <= LEAST_BYTES or total <= self._succeeded_bytes)
+            (calls < MIN_CALLS or calls < self._succeeded_calls) and (total <= MIN_BYTES or total <= self._succeeded_bytes)
         )
 
     def sent(self, size: int) -> int:

@@ -7,7 +7,7 @@ from google.protobuf.message import Message
 
 from . import _messages as pb
 from ._errors import QuorateError
-from ._limit import LEAST_BYTES
+from ._limit import MIN_BYTES
 from ._retry import NOTHING_WRITTEN
 
 FIRST_LENGTH_MILLIS = 500
@@ -15,13 +15,13 @@ LONGEST_MILLIS = 8000
 LONGEST_WAIT_MILLIS = 1000  #: A node waits at most this long for a window to begin.
 FREE_MISSES = 6  #: So many attempts that have missed their windows are repeated at once and without budget.
 BYTES_PER_MILLI = 1000
-LONGEST_TRANSFER_MILLIS = 4000
+MAX_TRANSFER_MILLIS = 4000
 
 
 def transfer_millis(message_bytes: int, client_bytes: int, nodes: int) -> int:
     """How long a message may take on a line of 8 Mbit/s. A large one shares it with the other nodes until all `client_bytes` are sent."""
-    shared_bytes = min(client_bytes, message_bytes * nodes) if message_bytes > LEAST_BYTES else 0
-    return min(max(message_bytes, shared_bytes) // BYTES_PER_MILLI, LONGEST_TRANSFER_MILLIS)
+    shared_bytes = min(client_bytes, message_bytes * nodes) if message_bytes > MIN_BYTES else 0
+    return min(max(message_bytes, shared_bytes) // BYTES_PER_MILLI, MAX_TRANSFER_MILLIS)
 
 
 class Windows:
@@ -56,7 +56,7 @@ class Windows:
     def excess_seconds(self, since_sent_seconds: float) -> float:
         """By how much the next window would begin later than a node waits for it. One above a time from a wrong clock is not worth it."""
         millis = self.until - self._opened_at - 1000 * since_sent_seconds - LONGEST_WAIT_MILLIS
-        return millis / 1000 if 0 < millis <= LONGEST_TRANSFER_MILLIS + LONGEST_MILLIS else 0.0
+        return millis / 1000 if 0 < millis <= MAX_TRANSFER_MILLIS + LONGEST_MILLIS else 0.0
 
     def judge(self, until: int, result: Message | QuorateError) -> Message | QuorateError:
         """Returns what the result of the attempt with that window counts as."""

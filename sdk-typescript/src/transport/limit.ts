@@ -1,5 +1,5 @@
-const LEAST_CALLS = 64;
-export const LEAST_BYTES = 64 << 10;
+const MIN_CALLS = 64;
+export const MIN_BYTES = 64 << 10;
 const QUEUE_MILLIS = 250;
 
 /**
@@ -37,8 +37,8 @@ export class SendLimit {
   /** A request that is larger than the limit leaves alone. */
   fits(bytes: number): boolean {
     if (this.calls === 0) return true;
-    const hasRoom = this.calls < Math.max(LEAST_CALLS, this.succeededCalls);
-    return hasRoom && this.bytes + bytes <= Math.max(LEAST_BYTES, this.succeededBytes);
+    const hasRoom = this.calls < Math.max(MIN_CALLS, this.succeededCalls);
+    return hasRoom && this.bytes + bytes <= Math.max(MIN_BYTES, this.succeededBytes);
   }
 
   /** Returns the number of the call. */

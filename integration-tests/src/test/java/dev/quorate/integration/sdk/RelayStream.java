@@ -29,7 +29,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     private static final Executor LATE = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
     private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
-    private static final long LONGEST_QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MAX_QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Nothing was written after these. */
     static final Set<String> OF_A_STARVED_NODE = Set.of("OVERLOADED", "NOT_ENOUGH_REPLICAS_ALIVE");
@@ -235,7 +235,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
 
     /** The node sees only whole messages through the relay, which therefore gives the signs of life for their parts. */
     synchronized void partArrived() {
-        if (System.nanoTime() - sentAtNanos >= LONGEST_QUIET_NANOS) {
+        if (System.nanoTime() - sentAtNanos >= MAX_QUIET_NANOS) {
             pushShare();
         }
     }

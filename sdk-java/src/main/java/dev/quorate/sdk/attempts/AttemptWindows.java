@@ -18,7 +18,7 @@ public final class AttemptWindows {
     private static final int FREE_MISSES = 6;
 
     private static final int BYTES_PER_MILLI = 1_000;
-    private static final long LONGEST_TRANSFER_MILLIS = 4_000;
+    private static final long MAX_TRANSFER_MILLIS = 4_000;
 
     private long openedAtMillis;
     private long afterMillis;
@@ -37,8 +37,8 @@ public final class AttemptWindows {
      * @param clientBytes of the requests of all calls that have not ended
      */
     public static long transferMillis(long messageBytes, long clientBytes, int nodes) {
-        long sharedBytes = messageBytes > SendLimit.LEAST_BYTES ? Math.min(clientBytes, messageBytes * nodes) : 0;
-        return Math.min(LONGEST_TRANSFER_MILLIS, Math.max(messageBytes, sharedBytes) / BYTES_PER_MILLI);
+        long sharedBytes = messageBytes > SendLimit.MIN_BYTES ? Math.min(clientBytes, messageBytes * nodes) : 0;
+        return Math.min(MAX_TRANSFER_MILLIS, Math.max(messageBytes, sharedBytes) / BYTES_PER_MILLI);
     }
 
     /**
@@ -68,9 +68,7 @@ public final class AttemptWindows {
     /** The same, so long after the last attempt was sent. A window that lies above a time from a wrong clock is not worth waiting for. */
     long excessNanos(long sinceSentNanos) {
         long excessMillis = excessMillis(openedAtMillis + sinceSentNanos / 1_000_000);
-        return excessMillis > LONGEST_TRANSFER_MILLIS + LONGEST_MILLIS
-                ? 0
-                : TimeUnit.MILLISECONDS.toNanos(excessMillis);
+        return excessMillis > MAX_TRANSFER_MILLIS + LONGEST_MILLIS ? 0 : TimeUnit.MILLISECONDS.toNanos(excessMillis);
     }
 
     /** The last attempt has failed with these details. Returns whether the next one is immediate and free. */

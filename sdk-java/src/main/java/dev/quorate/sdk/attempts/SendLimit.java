@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
  * move. The other SDKs have the same rule, and {@code limit-vectors.csv} holds them to it. Not thread-safe.
  */
 public final class SendLimit {
-    public static final int LEAST_CALLS = 64;
-    public static final int LEAST_BYTES = 64 << 10;
+    public static final int MIN_CALLS = 64;
+    public static final int MIN_BYTES = 64 << 10;
 
     private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -34,8 +34,7 @@ public final class SendLimit {
     /** A request that is larger than the limit leaves alone. */
     public boolean fits(int size) {
         return calls == 0
-                || (calls < Math.max(LEAST_CALLS, succeededCalls)
-                        && bytes + size <= Math.max(LEAST_BYTES, succeededBytes));
+                || (calls < Math.max(MIN_CALLS, succeededCalls) && bytes + size <= Math.max(MIN_BYTES, succeededBytes));
     }
 
     /** The streams to one node share the line, and so the limit. */

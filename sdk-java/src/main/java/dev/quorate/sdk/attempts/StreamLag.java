@@ -17,7 +17,7 @@ public final class StreamLag {
     private static final int PATIENCES_UNTIL_NEXT_CHANCE = 10;
 
     /** A greeting that took longer says more about a slow start than about the distance. */
-    private static final long LONGEST_GREETING_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_GREETING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What a pong says of the stream's operations that wait at the node for their start or for the line. */
     public enum Backlog {
@@ -71,7 +71,7 @@ public final class StreamLag {
     public void greeted(boolean pings, long nowNanos) {
         greeted = true;
         offersPings = pings;
-        greetingNanos = Math.min(nowNanos - openedAtNanos, LONGEST_GREETING_NANOS);
+        greetingNanos = Math.min(nowNanos - openedAtNanos, MAX_GREETING_NANOS);
         heard(nowNanos);
         if (pings && !ended) {
             ping(nowNanos);

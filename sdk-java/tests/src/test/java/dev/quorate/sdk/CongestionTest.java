@@ -56,7 +56,7 @@ class CongestionTest {
     /** A page waits for no limit, and passes the node after all that was sent before it. */
     private void awaitAllThatWasSent() {
         probe.awaitNode(node.address(), Node::isBackedUp);
-        await().until(() -> node.count("get") >= SendLimit.LEAST_CALLS);
+        await().until(() -> node.count("get") >= SendLimit.MIN_CALLS);
         assertThat(bucket.scan().iterator().hasNext()).isFalse();
     }
 
@@ -67,7 +67,7 @@ class CongestionTest {
         connect(backlog);
         var gets = slowGets(200, Duration.ofSeconds(30));
         awaitAllThatWasSent();
-        assertThat(node.count("get")).isEqualTo(SendLimit.LEAST_CALLS);
+        assertThat(node.count("get")).isEqualTo(SendLimit.MIN_CALLS);
 
         resumed.complete(null);
 
@@ -98,8 +98,8 @@ class CongestionTest {
     @Test
     void abandonedAttemptsCountUntilTheirAnswersAndAWriteBehindThemHasAKnownOutcome() {
         connect(true);
-        var abandoned = slowGets(SendLimit.LEAST_CALLS, Duration.ofMillis(50));
-        await().until(() -> node.count("get") == SendLimit.LEAST_CALLS);
+        var abandoned = slowGets(SendLimit.MIN_CALLS, Duration.ofMillis(50));
+        await().until(() -> node.count("get") == SendLimit.MIN_CALLS);
         cluster.time.advance(Duration.ofMillis(60));
         assertThat(abandoned).allMatch(CompletableFuture::isCompletedExceptionally);
 

@@ -83,7 +83,7 @@ class RoutingTest {
                 .mapToObj(number -> bucket.getAsync("k" + number))
                 .toList();
         probe.awaitCalls(calls, call -> call.attempts.state() == Attempts.State.OPEN);
-        int unlimited = Math.min(calls, SendLimit.LEAST_CALLS);
+        int unlimited = Math.min(calls, SendLimit.MIN_CALLS);
         await().until(() ->
                 cluster.nodes.stream().mapToInt(node -> node.received.size()).sum() >= unlimited);
         cluster.time.advance(latency);

@@ -23,7 +23,7 @@ public final class PeerCalls {
     static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
     /** A busy line prolongs a call no further, since the bytes may be those of later messages. */
-    static final Duration LONGEST_WAIT_FOR_LINE = Duration.ofMinutes(1);
+    static final Duration MAX_WAIT_FOR_LINE = Duration.ofMinutes(1);
 
     /**
      * The decisions of the failure detector about peers. Owned here, so that callers have one place to ask whether a
@@ -350,7 +350,7 @@ public final class PeerCalls {
         }
         call.period = timeout;
         call.renewalsLeft =
-                request.waitsForBusyLine() ? LONGEST_WAIT_FOR_LINE.toNanos() / Math.max(1, timeout.toNanos()) : 0;
+                request.waitsForBusyLine() ? MAX_WAIT_FOR_LINE.toNanos() / Math.max(1, timeout.toNanos()) : 0;
         call.timeout = wheel.after(timeout, call);
     }
 

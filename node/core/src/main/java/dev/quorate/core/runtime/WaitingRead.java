@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WaitingRead implements WaitingCall {
     /** The memory may be that of another loop, which this loop cannot see. So it also waits for a part of its age, and at least this. */
-    static final Duration LEAST_PAUSE = Duration.ofMillis(5);
+    static final Duration MIN_PAUSE = Duration.ofMillis(5);
 
     private static final int AGE_DIVISOR = 4;
 
@@ -49,8 +49,7 @@ public final class WaitingRead implements WaitingCall {
         this.read = read;
         this.bytes = requestBytes + ClientQueue.OPERATION_BYTES;
         long nowNanos = clock.nanos();
-        this.notBeforeNanos =
-                nowNanos + Math.max(LEAST_PAUSE.toNanos(), (nowNanos - read.startedNanos()) / AGE_DIVISOR);
+        this.notBeforeNanos = nowNanos + Math.max(MIN_PAUSE.toNanos(), (nowNanos - read.startedNanos()) / AGE_DIVISOR);
     }
 
     /** Refuses the read at once if the queue has no memory for its request either. */

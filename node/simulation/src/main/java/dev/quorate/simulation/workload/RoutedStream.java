@@ -17,7 +17,7 @@ final class RoutedStream {
     private static final long KEEPALIVE_NANOS = 5_000 * MILLI;
 
     /** A node that receives a part of a message sends a sign of life, unless it has sent something within this time. */
-    private static final long LONGEST_QUIET_NANOS = 10 * MILLI;
+    private static final long MAX_QUIET_NANOS = 10 * MILLI;
 
     private static final int MESSAGE_BYTES = 256 << 10;
     private static final int EMPTY_MESSAGE_BYTES = 30;
@@ -138,7 +138,7 @@ final class RoutedStream {
     }
 
     private void partArrivedAtNode() {
-        if (now() - nodeSentAtNanos >= LONGEST_QUIET_NANOS && client.channel.shardAt(client.cluster, node) != null) {
+        if (now() - nodeSentAtNanos >= MAX_QUIET_NANOS && client.channel.shardAt(client.cluster, node) != null) {
             client.counts.met("routed_signs_of_life");
             toClient(EMPTY_MESSAGE_BYTES, () -> lag.heard(now()));
         }

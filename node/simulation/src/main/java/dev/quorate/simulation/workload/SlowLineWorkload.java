@@ -35,7 +35,7 @@ public record SlowLineWorkload(Scene scene, ClientLine.Speed speed, List<Moment>
     /** The limit of a new stream needs so many round trips to grow from its least size to a large burst. */
     private static final int ROUND_TRIPS_TO_GROW = 12;
 
-    private static final double MOST_OVERHEAD = 1.2;
+    private static final double MAX_OVERHEAD = 1.2;
 
     /** The budget pays for the calls that meet a hanging loop, so there must be few. */
     private static final int FEW_CALLS = 8;
@@ -172,7 +172,7 @@ public record SlowLineWorkload(Scene scene, ClientLine.Speed speed, List<Moment>
                 neededBytes += client.valueBytes(call.key);
                 carriedBytes += (long) call.sent.size() * client.valueBytes(call.key);
             }
-            if (carriedBytes > MOST_OVERHEAD * neededBytes) {
+            if (carriedBytes > MAX_OVERHEAD * neededBytes) {
                 List<RoutedCall> repeated = calls.stream()
                         .filter(call -> call.sent.size() > 1)
                         .sorted(Comparator.comparingInt(call -> -client.valueBytes(call.key)))
@@ -196,7 +196,7 @@ public record SlowLineWorkload(Scene scene, ClientLine.Speed speed, List<Moment>
 
         private void requireLeastLimit() {
             int most = client.watchOf(REFUSING_NODE).stream.mostUnanswered();
-            if (most > SendLimit.LEAST_CALLS) {
+            if (most > SendLimit.MIN_CALLS) {
                 stage.findings()
                         .violated(Violation.EXTRA_WORK, "", "a node that served no call had " + most + " at a time");
             }

@@ -151,7 +151,7 @@ class PeerCallsTest {
     @Test
     void aLineThatStaysBusyDoesNotKeepACallForEver() {
         askForCredits();
-        keepLineBusy(PEER, PeerCalls.LONGEST_WAIT_FOR_LINE.plus(LONG.multipliedBy(2)));
+        keepLineBusy(PEER, PeerCalls.MAX_WAIT_FOR_LINE.plus(LONG.multipliedBy(2)));
         assertThat(outcomes).containsExactly(PeerCalls.CallFailure.TIMEOUT);
     }
 

@@ -65,7 +65,7 @@ class SendLimitTest {
         other.sent(1);
         stream.close();
         stream.answered(1, 40_000, false);
-        assertThat(limit.fits(SendLimit.LEAST_BYTES - 1)).isTrue();
-        assertThat(limit.fits(SendLimit.LEAST_BYTES)).isFalse();
+        assertThat(limit.fits(SendLimit.MIN_BYTES - 1)).isTrue();
+        assertThat(limit.fits(SendLimit.MIN_BYTES)).isFalse();
     }
 }

@@ -46,7 +46,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     private static final long UNTAKEN_BYTES = 4 << 20;
 
     /** SDKs take a node that is quiet for twice as long for stalled. */
-    private static final long LONGEST_QUIET_NANOS = 10_000_000;
+    private static final long MAX_QUIET_NANOS = 10_000_000;
 
     private static final Status SENT_AWAY = StatusMapping.sentAway();
 
@@ -156,7 +156,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
 
     /** The client's pings wait behind its own request, so on a slow line nothing else would show it that the node is alive. */
     private void partArrived() {
-        if (!signOfLifeDue && context.clock().nanos() - sentAtNanos >= LONGEST_QUIET_NANOS) {
+        if (!signOfLifeDue && context.clock().nanos() - sentAtNanos >= MAX_QUIET_NANOS) {
             signOfLifeDue = true;
             scheduleDrain();
         }
