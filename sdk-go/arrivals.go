@@ -16,7 +16,7 @@ const smallReadBytes = 512
 // TCP_USER_TIMEOUT.
 type observedCredentials struct {
 	credentials.TransportCredentials
-	onBytes func()
+	onBytes func(count int)
 }
 
 func (c observedCredentials) ClientHandshake(ctx context.Context, authority string, socket net.Conn) (net.Conn, credentials.AuthInfo, error) {
@@ -29,13 +29,13 @@ func (c observedCredentials) Clone() credentials.TransportCredentials {
 
 type observedSocket struct {
 	net.Conn
-	onBytes func()
+	onBytes func(count int)
 }
 
 func (s observedSocket) Read(buffer []byte) (int, error) {
 	count, err := s.Conn.Read(buffer)
 	if count > smallReadBytes {
-		s.onBytes()
+		s.onBytes(count)
 	}
 	return count, err
 }

@@ -14,9 +14,9 @@ const (
 	firstWindowMillis   = 500
 	longestWindowMillis = 8000
 
-	// A window allows for a line of 8 Mbit/s, up to longestTransferMillis.
-	bytesPerMilli         = 1000
-	longestTransferMillis = 4000
+	// A window allows for a line of 8 Mbit/s, up to maxTransferMillis.
+	bytesPerMilli     = 1000
+	maxTransferMillis = 4000
 
 	// A node waits at most this long for a window to begin.
 	longestWaitMillis = 1000
@@ -46,10 +46,10 @@ type attemptWindows struct {
 // to the other nodes, until all clientBytes are sent.
 func transferMillis(messageBytes, clientBytes, nodes int64) int64 {
 	var sharedBytes int64
-	if messageBytes > leastBytes {
+	if messageBytes > minLimitBytes {
 		sharedBytes = min(clientBytes, messageBytes*nodes)
 	}
-	return min(max(messageBytes, sharedBytes)/bytesPerMilli, longestTransferMillis)
+	return min(max(messageBytes, sharedBytes)/bytesPerMilli, maxTransferMillis)
 }
 
 // newWindows returns nil unless the call may write a latest value or a set. That is so in a bucket that
@@ -97,7 +97,7 @@ func (w *attemptWindows) excess() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	millis := w.until - w.openedMillis - time.Since(w.openedAt).Milliseconds() - longestWaitMillis
-	if millis < 0 || millis > longestTransferMillis+longestWindowMillis {
+	if millis < 0 || millis > maxTransferMillis+longestWindowMillis {
 		return 0
 	}
 	return time.Duration(millis) * time.Millisecond

@@ -122,7 +122,7 @@ func TestTheTransferOfAMessage(t *testing.T) {
 	expectEqual(t, transferMillis(60_000, 9_000_000, 3), 60)
 	expectEqual(t, transferMillis(100_000, 9_000_000, 3), 300)
 	expectEqual(t, transferMillis(100_000, 0, 0), 100)
-	expectEqual(t, transferMillis(1_000_000, 9_000_000, 5), longestTransferMillis)
+	expectEqual(t, transferMillis(1_000_000, 9_000_000, 5), maxTransferMillis)
 }
 
 func TestAfterALostConnectionARepetitionWaitsUntilANodeWouldWaitForItsWindow(t *testing.T) {

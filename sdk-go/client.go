@@ -96,6 +96,8 @@ type Client struct {
 	contexts                  contextCache
 	// requestBytes is the size of the requests of all calls that have not ended, without the small ones.
 	requestBytes atomic.Int64
+	// downloadsUntil is the time until which large answers may have filled the line.
+	downloadsUntil atomic.Int64
 	// searches has an element for each call that waits for a bucket's separator.
 	searches chan struct{}
 

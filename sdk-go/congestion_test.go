@@ -96,11 +96,11 @@ func TestTheBacklogOfABusyNodeWaitsInTheClient(t *testing.T) {
 			f.nodes[0].set(func(b *behaviour) { b.hidesBacklog = hidden })
 			gets := f.gets(200, "key", 5*time.Second)
 			f.pass(390 * ms)
-			expectEqual(t, f.counts(), [3]int{leastCalls, 0, 0})
+			expectEqual(t, f.counts(), [3]int{minLimitCalls, 0, 0})
 			expectEqual(t, f.nodes[0].takePings(), 4)
 			gets.wait()
 			expectEqual(t, gets.failed.Load(), 0)
-			expectEqual(t, f.counts(), [3]int{200 - leastCalls, 0, 0})
+			expectEqual(t, f.counts(), [3]int{200 - minLimitCalls, 0, 0})
 		})
 	}
 }
@@ -127,7 +127,7 @@ func TestLargeRequestsWaitForEachOther(t *testing.T) {
 func TestAnAbandonedAttemptCountsUntilItsAnswer(t *testing.T) {
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].isBusy(400 * ms)
-		f.gets(leastCalls, "key", 100*ms).wait()
+		f.gets(minLimitCalls, "key", 100*ms).wait()
 		f.nodes[0].takes(0)
 		expectEqual(t, f.get(), 300*ms)
 	})
@@ -137,7 +137,7 @@ func TestACallBehindAbandonedAttemptsLeavesAFrozenNodeWithoutBudget(t *testing.T
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.useUpBudget()
 		f.nodes[0].isBusy(time.Hour)
-		f.gets(leastCalls, "key", 5*ms).wait()
+		f.gets(minLimitCalls, "key", 5*ms).wait()
 		f.seen()
 		put := startPut(t.Context(), f.client.Bucket(typeSiblings), "value")
 		f.pass(50 * ms)
@@ -151,7 +151,7 @@ func TestCallsThatWaitForALockedKeyHoldUpNoOthers(t *testing.T) {
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].set(func(b *behaviour) { b.distance, b.workOf = ms, map[string]time.Duration{"locked": 400 * ms} })
 		locked := f.gets(1000, "locked", 5*time.Second)
-		expectEqual(t, f.get(), (1+1000/leastCalls)*ms)
+		expectEqual(t, f.get(), (1+1000/minLimitCalls)*ms)
 		locked.wait()
 	})
 }
@@ -170,10 +170,10 @@ func TestLeasesAndUnaryCallsWaitForNoBacklog(t *testing.T) {
 }
 
 func TestTheNewestCallGoesFirstOnceTheOldestHasUsedHalfOfItsTime(t *testing.T) {
-	for timeout, place := range map[time.Duration]int{800 * ms: leastCalls, time.Second: leastCalls + 10} {
+	for timeout, place := range map[time.Duration]int{800 * ms: minLimitCalls, time.Second: minLimitCalls + 10} {
 		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 			f.nodes[0].isBusy(450 * ms)
-			old := f.gets(leastCalls+10, "old", timeout)
+			old := f.gets(minLimitCalls+10, "old", timeout)
 			f.pass(420 * ms)
 			f.gets(1, "new", 5*time.Second).wait()
 			old.wait()
@@ -185,11 +185,11 @@ func TestTheNewestCallGoesFirstOnceTheOldestHasUsedHalfOfItsTime(t *testing.T) {
 func TestAWriteThatHasOnlyWaitedInTheClientHasAKnownOutcome(t *testing.T) {
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].isBusy(400 * ms)
-		gets := f.gets(leastCalls, "key", 5*time.Second)
+		gets := f.gets(minLimitCalls, "key", 5*time.Second)
 		f.client.config.Timeout = 100 * ms
 		expectRefusal(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"), ReasonDeadline)
 		gets.wait()
-		expectEqual(t, f.counts(), [3]int{leastCalls, 0, 0})
+		expectEqual(t, f.counts(), [3]int{minLimitCalls, 0, 0})
 	})
 }
 
@@ -224,7 +224,7 @@ func TestSilenceBeginsAfterTheRoundTrip(t *testing.T) {
 	p.greet(true, 0)
 	p.hear(true, false, roundTrip)
 	p.pingForRoom(time.Second)
-	p.hearBytes(2 * time.Second)
+	p.hearBytes(1000, 2*time.Second)
 	quietFrom := 2*time.Second + roundTrip
 	expectEqual(t, p.isStalled(quietFrom+lagFloor), false)
 	expectEqual(t, p.isStalled(quietFrom+lagFloor+ms), true)
@@ -273,6 +273,19 @@ func TestALargeGetAndThoseBehindItAreSentOnce(t *testing.T) {
 	})
 }
 
+func TestAGetIsNotHedgedWhenTheWholeLineStallsAfterALargeAnswer(t *testing.T) {
+	behindSlowLines(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].set(func(b *behaviour) { b.value = make([]byte, 300_000) })
+		f.get()
+		for _, m := range f.nodes {
+			m.freeze(200 * ms)
+		}
+		before := f.client.Counters.Retries.Load()
+		f.get()
+		expectEqual(t, f.client.Counters.Retries.Load(), before)
+	})
+}
+
 func TestANodeThatFreezesDuringAnUploadIsLeftWhenTheWindowIsOver(t *testing.T) {
 	behindSlowLines(t, func(t *testing.T, f *fakeCluster) {
 		time.AfterFunc(300*ms, func() { f.nodes[0].freeze(time.Hour) })
@@ -291,7 +304,7 @@ func TestThePartsOfALongAnswerOnARealSocketAreSeenAndSmallFramesAreNot(t *testin
 		topology.HashSeed = make([]byte, answerBytes.Load())
 	}}.start(t, Config{})
 	var parts atomic.Int64
-	security := observedCredentials{insecure.NewCredentials(), func() { parts.Add(1) }}
+	security := observedCredentials{insecure.NewCredentials(), func(int) { parts.Add(1) }}
 	channel, err := grpc.NewClient(bucket.client.config.Seeds[0], append(dialOptions(), grpc.WithTransportCredentials(security))...)
 	noError(t, err)
 	defer channel.Close()

@@ -77,7 +77,11 @@ func (c *connection) credentials() credentials.TransportCredentials {
 	if client.config.TLS != nil {
 		security = credentials.NewTLS(client.config.TLS)
 	}
-	return observedCredentials{security, func() { c.pulse.Load().hearBytes(client.now()) }}
+	return observedCredentials{security, func(count int) {
+		if now := client.now(); c.pulse.Load().hearBytes(count, now) >= minDownloadBytes {
+			client.downloadsUntil.Store(int64(now + silenceLimit))
+		}
+	}}
 }
 
 func (c *connection) close() {

@@ -7,8 +7,8 @@ import (
 
 const (
 	// A stream may always leave this many calls, and this many bytes of requests, unanswered.
-	leastCalls = 64
-	leastBytes = 64 << 10
+	minLimitCalls = 64
+	minLimitBytes = 64 << 10
 
 	// queueTime is the length of the queue that a stream keeps on a full line or at a busy node.
 	queueTime = 250 * time.Millisecond
@@ -44,7 +44,7 @@ func (l *sendLimit) advance(now, roundTrip time.Duration) {
 func (l *sendLimit) fits(size int) bool {
 	total := l.bytes + size
 	return l.calls == 0 ||
-		(l.calls < leastCalls || float64(l.calls) < l.succeededCalls) && (total <= leastBytes || float64(total) <= l.succeededBytes)
+		(l.calls < minLimitCalls || float64(l.calls) < l.succeededCalls) && (total <= minLimitBytes || float64(total) <= l.succeededBytes)
 }
 
 // sent returns the number of the call.

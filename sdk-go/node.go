@@ -153,6 +153,19 @@ func (n *node) hasQueued() bool {
 	return n.queue.length() > 0
 }
 
+// knowsLag is false while large answers may have filled the line since the last pong. It then connects or pings.
+func (n *node) knowsLag(now time.Duration) bool {
+	if int64(now) >= n.client.downloadsUntil.Load() {
+		return true
+	}
+	stream := n.pulse.Load()
+	if stream == nil || !stream.greeted.Load() {
+		n.reconnect(now)
+		return false
+	}
+	return stream.knowsLag(now)
+}
+
 // reconnect tries a node that is down, at most once in reconnectInterval. It does not wait.
 func (n *node) reconnect(now time.Duration) {
 	if n.claimReconnect(now) {

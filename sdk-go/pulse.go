@@ -22,6 +22,8 @@ const (
 	proofLifetime = time.Second
 	// A greeting or pong that has taken longer than slowestProof proves nothing, unless a held write has waited for it.
 	slowestProof = 3 * time.Second
+	// minDownloadBytes is the size from which an answer keeps the client's other connections waiting on a slow line.
+	minDownloadBytes = 8 << 10
 
 	never = time.Duration(math.MaxInt64)
 )
@@ -54,10 +56,12 @@ type pulse struct {
 	lastLag time.Duration
 	// lastPingedAt is the time at which that ping has left.
 	lastPingedAt time.Duration
+	pongedAt     time.Duration
 	// backlog is what the last pong has said. It is nil for nodes up to release 1.3.0.
 	backlog *bool
 	// heardAt is the time of the last message, or part of one.
-	heardAt time.Duration
+	heardAt           time.Duration
+	bytesSinceMessage int
 	// quietSince is the time since which the node owes an answer or a pong and has sent nothing, or else never.
 	quietSince time.Duration
 	// provenAt is the time of the last timely greeting or pong, or outcome of a waiting call. Other messages
@@ -112,7 +116,7 @@ func (p *pulse) forgive() {
 func (p *pulse) hear(pong, owesMore bool, now time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.heardAt, p.quietSince = now, never
+	p.heardAt, p.quietSince, p.bytesSinceMessage = now, never, 0
 	if owesMore || p.pingOpen && !pong {
 		p.quietSince = now
 	}
@@ -122,17 +126,20 @@ func (p *pulse) hear(pong, owesMore bool, now time.Duration) {
 			p.lowest, p.measured = took, true
 		}
 		p.pingOpen, p.lastLag, p.lastPingedAt = false, took-p.lowest, p.pingedAt
+		p.pongedAt = now
 		signal(p.ponged)
 	}
 	p.publish()
 }
 
-// hearBytes records a part of a message, which ends a silence but no ping.
-func (p *pulse) hearBytes(now time.Duration) {
+// hearBytes records a part of a message, which ends a silence but no ping. It returns the size of the parts so far.
+func (p *pulse) hearBytes(count int, now time.Duration) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.heardAt, p.quietSince = now, max(p.quietSince, now)
+	p.bytesSinceMessage += count
 	p.publish()
+	return p.bytesSinceMessage
 }
 
 func (p *pulse) noteBacklog(backlog *bool) {
@@ -171,6 +178,18 @@ func (p *pulse) isPrompt(sentAt, overdueAt, now time.Duration) bool {
 		p.pingIfAllowed(now)
 	}
 	return prompt
+}
+
+// knowsLag reports whether a recent pong tells how the line is now, or no ping can tell. Otherwise a ping is
+// open afterwards.
+func (p *pulse) knowsLag(now time.Duration) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.offersPings || p.measured && now-p.pongedAt <= pingInterval {
+		return true
+	}
+	p.pingIfAllowed(now)
+	return false
 }
 
 // prove records a greeting, a pong or an outcome.

@@ -245,9 +245,12 @@ func (c *call) hasWaitedEnough(stream *pulse, better *node) bool {
 	if stream.isSilent(now) || stream.share.Load() == 0 {
 		return true
 	}
+	if !c.mayHedge() || !better.knowsLag(now) {
+		return false
+	}
 	owedFor, _ := stream.pongOwedFor(now)
 	otherLag := c.candidate(better, c.client.ring.Load(), now).lag
-	return c.mayHedge() && owedFor-stream.roundTrip() > lagFloor+2*otherLag
+	return owedFor-stream.roundTrip() > lagFloor+2*otherLag
 }
 
 // replaceable returns the newest attempt of a hedged call, if it is at a node and may be given up for another

@@ -33,8 +33,8 @@ func TestABatchLeavesASilentNodeWithoutBudget(t *testing.T) {
 			f.useUpBudget()
 			f.nodes[0].freeze(time.Hour)
 			expectEqual(t, f.batch(typeLatest, writes), silenceLimit)
-			expectEqual(t, len(f.seen()), leastCalls+maxConcurrentKeys)
-			expectEqual(t, f.client.Counters.FreeMoves.Load(), leastCalls)
+			expectEqual(t, len(f.seen()), minLimitCalls+maxConcurrentKeys)
+			expectEqual(t, f.client.Counters.FreeMoves.Load(), minLimitCalls)
 			expectEqual(t, f.client.Counters.Redials.Load(), 0)
 		})
 	}

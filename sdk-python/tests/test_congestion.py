@@ -132,6 +132,17 @@ class SlowLineTest(VirtualTestCase):
         await asyncio.gather(*(documents.get("key") for _ in range(3)))
         self.assertEqual(self.counts(), [3, 0, 0])
 
+    async def test_a_get_is_not_hedged_when_the_whole_line_stalls_after_a_large_answer(self) -> None:
+        await self.connected()
+        self.a.values = [bytes(300_000)]
+        documents = self.client.bucket("profiles", quorate.BYTES)
+        await documents.get("key")
+        for node in self.nodes:
+            node.freeze()
+            self.later(0.25, node.thaw)
+        await documents.get("key")
+        self.assertEqual(self.client.counters["retries"], 0)
+
     async def test_a_node_that_freezes_during_an_upload_is_left_when_the_window_is_over(self) -> None:
         await self.connected()
         self.later(0.3, self.a.freeze)

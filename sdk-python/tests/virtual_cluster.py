@@ -111,7 +111,7 @@ class VirtualConnection:
     def __init__(self, node: VirtualNode, topology: pb.Topology) -> None:
         self.accepts_calls = True
         self.forgotten: Literal["reset", "swallow"] | None = None  # The network does this with what the client sends.
-        self.on_data: Callable[[], None] = lambda: None
+        self.on_data: Callable[[int], None] = lambda _: None
         self._free_at = {"up": 0.0, "down": 0.0}
         self._node = node
         self._topology = topology
@@ -163,7 +163,7 @@ class VirtualConnection:
     def respond(self, **fields: Any) -> None:
         times = {"time_millis": self._node.time_millis, "lead_millis": self._node.lead_millis}
         message = pb.PipelineResponse(epoch=1, share=self._node.share, **times, **fields).SerializeToString()
-        seconds = self._node.hop_seconds + self._carry("down", message, self.on_data)
+        seconds = self._node.hop_seconds + self._carry("down", message, lambda: self.on_data(FRAME_BYTES))
         self._loop.call_later(seconds, lambda: self._stream.ended.done() or self._stream.on_message(message))
 
     def _carry(self, way: str, message: bytes, on_part: Callable[[], None]) -> float:

@@ -381,7 +381,7 @@ export class Call<R extends Request> {
    */
   private hasWaitedEnough({ lag, boot }: NodeAttempt, better: Node): boolean {
     if (boot === undefined || !lag || lag.silent || lag.share === 0) return true;
-    return this.repetition() === 'harmless' && isLate(lag.silenceMillis, better.lagMillis);
+    return this.repetition() === 'harmless' && better.knowsLag() && isLate(lag.silenceMillis, better.lagMillis);
   }
 
   private repetition(): Repetition {

@@ -190,6 +190,19 @@ void test('an overdue get causes a ping on a stream that is never quiet', async 
   await get;
 });
 
+void test('a get is not hedged when the whole line stalls after a large answer', async (context) => {
+  const { a, b, c, bucket, pass, session } = await cluster(context);
+  a.siblings = [{ value: Buffer.from(JSON.stringify('v'.repeat(300_000))) }];
+  await pass(150);
+  await bucket('default').get('key');
+  for (const node of [a, b, c]) node.freeze();
+  const get = bucket('default').get('key');
+  await pass(150);
+  assert.equal(session.counters.retries, 0);
+  for (const node of [a, b, c]) node.thaw();
+  await get;
+});
+
 void test('a pause before a retry lasts up to twice its length', async (context) => {
   const { a, b, bucket } = await cluster(context);
   const pauses = skipPauses(context);

@@ -74,7 +74,7 @@ for (const transport of ['plaintext', 'TLS']) {
     );
     await trickle(513, 1000);
     assert.deepEqual([counters.retries, lag.silent, lag.millis > 900], [0, false, true]);
-    await trickle(0, 20);
+    await trickle(0, 800);
     assert.equal(counters.retries, 1);
     await get.call;
   });

@@ -18,6 +18,7 @@ from ._keys import BucketKey, key_text
 from ._node import Node
 from ._options import Options
 from ._order import LAG_FLOOR_MILLIS
+from ._pulse import Pulse
 from ._retry import REDIRECTS, Decision, Failure, Next, Situation, decide
 from ._ring import BucketType
 from ._router import Route, Router
@@ -226,8 +227,8 @@ class Call(Generic[Response]):
                     self.target.shared_attempts.remove(attempt)
             return better
 
-        if not (attempt.pulse.silent or attempt.pulse.share == 0 or self._hedges_at_once(router)):
-            better = None  # Connections take turns on a full line, so a short silence is no reason to repeat such a write.
+        if better and not self._has_waited_enough(router, attempt.pulse, better, now):
+            better = None
         due_at = attempt.since + self._patience_seconds(router, attempt)
         if now < due_at:
             attempt.review_at = min(attempt.review_at, due_at)
@@ -251,8 +252,12 @@ class Call(Generic[Response]):
         self._hedged = node, attempt
         return better
 
-    def _hedges_at_once(self, router: Router) -> bool:
-        return not isinstance(self._request, _WRITES) or self.target.bucket in router.state.ring.linearizable
+    def _has_waited_enough(self, router: Router, awaited: Pulse, better: Node, now: float) -> bool:
+        """Connections take turns on a full line. So a short silence counts only if the call is hedged at once, and the lag is known."""
+        if awaited.silent or awaited.share == 0:
+            return True
+        hedges_at_once = not isinstance(self._request, _WRITES) or self.target.bucket in router.state.ring.linearizable
+        return hedges_at_once and better.knows_lag(now)
 
     def _patience_seconds(self, router: Router, attempt: Attempt) -> float:
         """How long an attempt that was sent has the call to itself, although its node has stalled."""

@@ -94,7 +94,7 @@ class Connection(asyncio.Protocol):
 
     def __init__(self, scheme: str, authority: str, on_change: Callable[[], None]) -> None:
         self.accepts_calls = True
-        self.on_data: Callable[[], None] = lambda: None  #: This is called for each part of an answer. A proxy's own frames do not count.
+        self.on_data: Callable[[int], None] = lambda _: None  #: This gets the size of each part of an answer, but no proxy's frames.
         self._origin = [(":scheme", scheme), (":authority", authority)]
         self._on_change = on_change
         self._loop = asyncio.get_running_loop()
@@ -218,7 +218,7 @@ class Connection(asyncio.Protocol):
             case h2.events.DataReceived():
                 self._http.acknowledge_received_data(event.flow_controlled_length, event.stream_id)
                 if stream:
-                    self.on_data()
+                    self.on_data(len(event.data))
                     _deliver(stream, event.data)
             case h2.events.ResponseReceived() | h2.events.TrailersReceived() if stream:
                 stream.headers.update(event.headers)

@@ -94,6 +94,15 @@ class Node:
             self._current.close_if_stalled()
             self.pulse.ping(time.monotonic())
 
+    def knows_lag(self, now: float) -> bool:
+        """False while large answers may have filled the line since the last pong. This then connects or pings."""
+        if now > self._ticker.downloads_until:
+            return True
+        if self._current is None:
+            self.reconnect()
+            return False
+        return self.pulse.knows_lag(now)
+
     def doubt_unless_answered_since(self, moment: float) -> None:
         if self._current and self._current.answered.monotonic < moment:
             self._current.doubted = True

@@ -18,7 +18,7 @@ from ._errors import QuorateError, from_status, from_transport, from_unary_call
 from ._limit import SendLimit
 from ._moment import Moment
 from ._order import FULL_SHARE
-from ._pulse import PING_INTERVAL_SECONDS, Pulse
+from ._pulse import MIN_DOWNLOAD_BYTES, PING_INTERVAL_SECONDS, SILENCE_SECONDS, Pulse
 from ._state import ProcessState
 from ._tasks import Tasks
 from ._ticker import PATIENCE_SECONDS, Ticker
@@ -61,6 +61,7 @@ class Pipeline:
 
     def __init__(self, address: str, credentials: Credentials, tasks: Tasks, ticker: Ticker, events: PipelineEvents) -> None:
         self.pulse = Pulse()
+        self._bytes_since_message = 0
         self.token = credentials.token
         self.answered = Moment.now()  #: When the last sign of life came.
         self.doubted = False  #: This puts the stream in doubt until the next one.
@@ -167,7 +168,7 @@ class Pipeline:
         try:
             async with asyncio.timeout(greeting_seconds) as self._connect_timeout:
                 self._connection = await grpc.connect(self._address, ip, tls, self._events.on_change)
-                self._connection.on_data = self._heard
+                self._connection.on_data = self._heard_part
                 self._connected = True
                 self._opened_at = time.monotonic()
                 self._stream = self._connection.open(_PIPELINE_METHOD, [*self._metadata, _ROUTES_BY_SHARE], self._receive)
@@ -239,8 +240,16 @@ class Pipeline:
         return b"".join(operations)
 
     def _heard(self) -> None:
+        self._bytes_since_message = 0
+        self._heard_part(0)
+
+    def _heard_part(self, size: int) -> None:
+        now = time.monotonic()
+        self._bytes_since_message += size
+        if self._bytes_since_message >= MIN_DOWNLOAD_BYTES:
+            self._ticker.downloads_until = now + SILENCE_SECONDS
         was_silent = self.pulse.silent
-        self.pulse.heard(time.monotonic())
+        self.pulse.heard(now)
         if was_silent and self.pulse.ping_open:
             self._ticker.time_ping(self.pulse)
 

@@ -13,6 +13,7 @@ PING_AFTER_SECONDS = 0.01
 PING_INTERVAL_SECONDS = 0.1
 SILENCE_SECONDS = 0.5
 OVERLOAD_SECONDS = 1.0
+MIN_DOWNLOAD_BYTES = 8 << 10  #: On a slow line, an answer of this size keeps the client's other connections waiting.
 
 
 class Pulse:
@@ -31,7 +32,7 @@ class Pulse:
         self._pinged_at = -math.inf
         self._last_seconds = 0.0
         self._last_pinged_at = -math.inf  # This is of the last ping that has its pong.
-        self._has_pong = False
+        self._ponged_at = -math.inf
 
     @property
     def lagging(self) -> bool:
@@ -89,9 +90,9 @@ class Pulse:
         self._last_pinged_at = self._pinged_at
         # The lowest time uses the real clock. If it were too low, a distant node would have a lag for good.
         seconds = now - self._pinged_at
-        self.round_trip_seconds = min(seconds, self.round_trip_seconds) if self._has_pong else seconds
+        self.round_trip_seconds = min(seconds, self.round_trip_seconds) if self._ponged_at > -math.inf else seconds
         self._last_seconds = looked_at - self._pinged_at
-        self._has_pong = True
+        self._ponged_at = now
         self.ping_open = False
         self.lag_millis = 1000 * max(0.0, self._last_seconds - self.round_trip_seconds)
 
@@ -112,6 +113,13 @@ class Pulse:
         if not prompt:
             self.ping(now)
         return prompt
+
+    def knows_lag(self, now: float) -> bool:
+        """Whether a recent pong tells how the line is now, or no ping can tell. Otherwise a ping is open afterwards."""
+        if self._send_ping is None or now - self._ponged_at <= PING_INTERVAL_SECONDS:
+            return True
+        self.ping(now)
+        return False
 
     def age_ping(self, looked_at: float) -> None:
         if self.ping_open:

@@ -34,6 +34,7 @@ class Ticker:
     def __init__(self) -> None:
         #: When the last tick was due. The loop has read its sockets about then or later, however late that tick has run.
         self.looked_at = -math.inf
+        self.downloads_until = -math.inf  #: Until then, large answers may have filled the line.
         self._loop = asyncio.get_running_loop()
         self._waiting: dict[Attempt, None] = {}
         self._pinging: set[Pulse] = set()

@@ -31,9 +31,10 @@ export class Lag {
   private quietMillis = 0;
   private sincePingMillis = Infinity;
   private sinceAnsweredPingMillis = Infinity;
+  private sincePongMillis = Infinity;
   private lastPingMillis = 0;
   private measured = false;
-  /** Whether an overdue call waits for the next ping. */
+  /** Whether a call waits for the next ping. */
   private pingIsWanted = false;
 
   /** The time of the last or the unanswered ping, whichever is longer, less the lowest time of this stream. */
@@ -70,7 +71,7 @@ export class Lag {
 
   /** Whether ticks are needed even if no call waits. */
   get timing(): boolean {
-    return this.sincePingMillis <= (this.pinging ? MAX_IDLE_TIMING_MILLIS : PING_INTERVAL_MILLIS);
+    return this.pinging ? this.sincePingMillis <= MAX_IDLE_TIMING_MILLIS : this.sincePongMillis <= PING_INTERVAL_MILLIS;
   }
 
   private get overdueMillis(): number {
@@ -94,7 +95,15 @@ export class Lag {
     return prompt;
   }
 
+  /** Returns whether a recent pong tells how the line is now, or no ping can tell. Otherwise a ping becomes due. */
+  checkKnown(): boolean {
+    const known = !this.answersPings || this.sincePongMillis <= PING_INTERVAL_MILLIS;
+    this.pingIsWanted ||= !known && !this.pinging;
+    return known;
+  }
+
   tick(callsWait: boolean): void {
+    this.sincePongMillis += TICK_MILLIS;
     this.sincePingMillis += TICK_MILLIS;
     this.sinceAnsweredPingMillis += TICK_MILLIS;
     if (callsWait || this.pinging) this.quietMillis += TICK_MILLIS;
@@ -121,6 +130,7 @@ export class Lag {
     if (!this.pinging) return;
     this.pinging = false;
     this.backlog = backlog;
+    this.sincePongMillis = 0;
     this.lastPingMillis = this.sinceAnsweredPingMillis = this.sincePingMillis;
     this.roundTripMillis = this.measured ? Math.min(this.roundTripMillis, this.lastPingMillis) : this.lastPingMillis;
     this.measured = true;

@@ -142,6 +142,15 @@ export class Node implements PipelineOwner, Ticking {
     if (redials.claim(host.ticker.now(), active.proofAgeMillis)) this.openSecondConnection(redials.greetingSeconds);
   }
 
+  /** Returns false while large answers may have filled the line since the last pong. It then connects or pings. */
+  knowsLag(): boolean {
+    if (performance.now() > this.host.ticker.downloadsUntil) return true;
+    if (this.active?.greeting && this.active.lag.checkKnown()) return true;
+    if (!this.active && !this.down && !this.host.closed) this.connect();
+    this.check();
+    return false;
+  }
+
   /** Lets a node that is down or late show that it has recovered. */
   check(): void {
     const { active, host } = this;

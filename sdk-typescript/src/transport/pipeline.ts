@@ -20,7 +20,7 @@ import { type KeyRequest, type Response, serialize, toDuration, within } from '.
 import { PATIENCE_MILLIS } from '../retry.js';
 import type { Attempt } from './attempt.js';
 import type { Channel } from './channel.js';
-import { Lag } from './lag.js';
+import { Lag, SILENCE_MILLIS } from './lag.js';
 import { SendLimit } from './limit.js';
 import { grpcError, statusError, unaryError } from './status.js';
 import type { Ticker } from './ticker.js';
@@ -35,6 +35,8 @@ const MAX_SILENT_SECONDS = 25;
 const SLOWEST_PROOF_MILLIS = 3000;
 /** A load balancer sends small frames of its own, so up to this many bytes between two looks are no sign of life. */
 const PROXY_BYTES = 512;
+/** On a slow line, an answer of this size keeps the client's other connections waiting. */
+const MIN_DOWNLOAD_BYTES = 8 << 10;
 
 export interface PipelineOwner {
   readonly address: string;
@@ -73,6 +75,8 @@ export class Pipeline {
   private provenAt: Moment | undefined;
   /** What the channel had read at the last look. */
   private seenBytes = 0;
+  /** What it had read at the last whole message. */
+  private deliveredBytes = 0;
   private closed = false;
 
   constructor(
@@ -116,12 +120,24 @@ export class Pipeline {
 
   /** While a ping is open, the parts of a long answer show that the node is alive. */
   tick(callsWait: boolean): void {
+    this.noteDownload();
     if (this.lag.pinging) {
       const { bytesRead } = this.channel;
       if (bytesRead - this.seenBytes > PROXY_BYTES) this.lag.heard();
       this.seenBytes = bytesRead;
     }
     this.lag.tick(callsWait);
+  }
+
+  private noteDownload(): void {
+    if (this.channel.bytesRead - this.deliveredBytes < MIN_DOWNLOAD_BYTES) return;
+    this.ticker.downloadsUntil = performance.now() + SILENCE_MILLIS;
+  }
+
+  private heardMessage(): void {
+    this.noteDownload();
+    this.deliveredBytes = this.channel.bytesRead;
+    this.lag.heard();
   }
 
   /** Sends the attempts in a message that may take this time, and calls `written` when gRPC is ready for more. */
@@ -243,7 +259,7 @@ export class Pipeline {
       // The first ping shows how long the way takes, which is no fault of the node.
       if (greeting.pings) this.ping();
     }
-    this.lag.heard();
+    this.heardMessage();
     for (const outcome of outcomes) {
       const id = Number(outcome.id);
       const attempt = this.inFlight.get(id);
@@ -275,7 +291,7 @@ export class Pipeline {
         this.unaryCalls.delete(call);
         attempt.end(response ?? unaryError(this.owner.address, error!));
         if (!response || this.closed) return;
-        this.lag.heard();
+        this.heardMessage();
         this.owner.onMessage(this, 0n);
       },
     );

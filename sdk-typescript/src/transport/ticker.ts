@@ -15,6 +15,8 @@ export interface Ticking {
  * its sockets before the next.
  */
 export class Ticker {
+  /** Until this time of `performance.now()`, large answers may have filled the line. */
+  downloadsUntil = 0;
   private readonly members = new Set<Ticking>();
   private timer: NodeJS.Timeout | undefined;
 

@@ -103,6 +103,11 @@ final class CallDriver implements Driver<Node> {
     }
 
     @Override
+    public boolean knowsLag(Node node, long nowNanos) {
+        return node.connection.lag().knowsLag(call.position(), nowNanos);
+    }
+
+    @Override
     public boolean isPromptAt(Attempt<Node> attempt, long thenNanos, long nowNanos) {
         return attempt.node().connection.lag().isPromptAt(exchangeOf(attempt), thenNanos, nowNanos);
     }

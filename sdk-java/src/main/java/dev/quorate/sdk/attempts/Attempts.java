@@ -2,7 +2,6 @@ package dev.quorate.sdk.attempts;
 
 import dev.quorate.sdk.attempts.Allowances.Once;
 import dev.quorate.sdk.attempts.RetryPolicy.Decision;
-import dev.quorate.sdk.routing.OwnerOrder;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,6 @@ public final class Attempts<N extends Target> {
     /** For so long, an answer shows that a node is alive, or that it is overloaded. */
     public static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final int MAX_DOUBLINGS = 8;
     private static final int MAX_GATEWAY_RECONNECTS = 2;
 
     /** What the call waits for. */
@@ -81,6 +79,7 @@ public final class Attempts<N extends Target> {
     private final Limits limits;
     private final long deadlineNanos;
     private final AttemptHistory<N> history = new AttemptHistory<>();
+    private final Stalls<N> stalls;
     private final Hedge<N> hedge = new Hedge<>();
     private final Allowances allowances = new Allowances();
 
@@ -107,6 +106,7 @@ public final class Attempts<N extends Target> {
 
     public Attempts(Driver<N> driver, Limits limits, long deadlineNanos) {
         this.driver = driver;
+        this.stalls = new Stalls<>(driver, history);
         this.limits = limits;
         this.deadlineNanos = deadlineNanos;
     }
@@ -548,7 +548,7 @@ public final class Attempts<N extends Target> {
     }
 
     private boolean paysForHedge(Attempt<N> from, N to, long nowNanos) {
-        if (isSilent(from, nowNanos)) {
+        if (stalls.isSilent(from, nowNanos)) {
             if (driver.isQuiet(to, nowNanos)) {
                 driver.ping(to, nowNanos); // a later tick finds it answering
             } else if (takesFreeMove(to, nowNanos)) {
@@ -565,10 +565,6 @@ public final class Attempts<N extends Target> {
     private boolean takesFreeMove(@Nullable N to, long nowNanos) {
         boolean fit = to != null && !to.isOverloaded(nowNanos) && !(to.isConnected() && to.isInTrouble(nowNanos));
         return allowances.useIf(fit, Once.FREE_MOVE);
-    }
-
-    private boolean isSilent(Attempt<N> attempt, long nowNanos) {
-        return driver.silenceNanos(attempt, nowNanos) >= SILENT_NANOS;
     }
 
     // ---- Time ----
@@ -612,7 +608,9 @@ public final class Attempts<N extends Target> {
             lookAtSent(attempt, due, nowNanos);
         } else if (attempt.open) {
             lookAtUnsent(attempt, due, nowNanos);
-        } else if (second != null && due && (second.node.isInTrouble(nowNanos) || isStranded(second, nowNanos))) {
+        } else if (second != null
+                && due
+                && (second.node.isInTrouble(nowNanos) || stalls.isStranded(second, nowNanos))) {
             withdraw(second, true);
             hedgeFailed(second, silence(second, "within", nowNanos), nowNanos);
         }
@@ -633,7 +631,7 @@ public final class Attempts<N extends Target> {
             return false;
         }
         long waitedNanos = nowNanos - (newest.isHedge ? newest.startNanos : newest.sentAtNanos);
-        N better = waitedNanos >= limits.attemptNanos ? betterThanStalled(newest, nowNanos) : null;
+        N better = waitedNanos >= limits.attemptNanos ? stalls.betterThanStalled(newest, nowNanos) : null;
         if (better == null || history.attemptsAt(better) > 0 || !paysForHedge(newest, better, nowNanos)) {
             return false;
         }
@@ -653,12 +651,12 @@ public final class Attempts<N extends Target> {
         }
         N better = driver.betterThan(attempt, nowNanos);
         // If both nodes are merely busy, the call would only lose its place in the queue.
-        if (better != null && (!better.isBackedUp() || isStalled(attempt, better, nowNanos))) {
+        if (better != null && (!better.isBackedUp() || stalls.isStalled(attempt, better, nowNanos))) {
             withdraw(attempt, false);
             history.moved(better);
             open(better, nowNanos);
         } else if (due && (!attempt.node.isConnected() || attempt.node.isInTrouble(nowNanos))) {
-            N other = otherThan(attempt, nowNanos);
+            N other = stalls.otherThan(attempt, patienceNanos(), nowNanos);
             if (other != null) {
                 giveUp(attempt, nowNanos);
                 send(other, nowNanos);
@@ -669,7 +667,7 @@ public final class Attempts<N extends Target> {
     private void lookAtSent(Attempt<N> attempt, boolean due, long nowNanos) {
         boolean mayHedge = driver.kind().mayBeHedged() && hedge.isAvailable();
         boolean mayRepeat = due && !mustStay() && isRepeatable(attempt, nowNanos);
-        N other = mayHedge || mayRepeat ? betterThanStalled(attempt, nowNanos) : null;
+        N other = mayHedge || mayRepeat ? stalls.betterThanStalled(attempt, nowNanos) : null;
         if (mayHedge && other != null && paysForHedge(attempt, other, nowNanos)) {
             sendHedge(other, nowNanos);
             return;
@@ -679,7 +677,7 @@ public final class Attempts<N extends Target> {
         }
         boolean silent = driver.silenceNanos(attempt, nowNanos) >= limits.attemptNanos;
         if (other == null) {
-            other = silent ? otherThan(attempt, nowNanos) : secondOpinion(attempt, nowNanos);
+            other = silent ? stalls.otherThan(attempt, patienceNanos(), nowNanos) : secondOpinion(attempt, nowNanos);
         }
         if (other == null || !paysForHedge(attempt, other, nowNanos)) {
             return;
@@ -691,30 +689,6 @@ public final class Attempts<N extends Target> {
             giveUp(attempt, nowNanos);
             send(other, nowNanos);
         }
-    }
-
-    /** Connections take turns on a full line, so a short silence counts only beside a node that answers promptly. */
-    private boolean isStalled(Attempt<N> attempt, N other, long nowNanos) {
-        return isSentAway(attempt)
-                || OwnerOrder.isLate(driver.silenceNanos(attempt, nowNanos), other.lagNanos(nowNanos));
-    }
-
-    private boolean isSentAway(Attempt<N> attempt) {
-        return attempt.node.asksForNoKeys() || driver.isOnFormerConnection(attempt);
-    }
-
-    /**
-     * Null unless the attempt's node has stalled. For a write that cannot be hedged, a short silence is not enough. Under overload, a node with a queue would only
-     * make the call wait anew, and work twice.
-     */
-    private @Nullable N betterThanStalled(Attempt<N> attempt, long nowNanos) {
-        boolean quiet =
-                driver.kind().mayBeHedged() && driver.silenceNanos(attempt, nowNanos) > OwnerOrder.HARMLESS_LAG_NANOS;
-        N better = quiet || isSentAway(attempt) ? driver.betterThan(attempt, nowNanos) : null;
-        if (better == null || isSilent(attempt, nowNanos)) {
-            return better;
-        }
-        return isStalled(attempt, better, nowNanos) && !better.isBackedUp() ? better : null;
     }
 
     /** The event loop of the key, or a replica, may hang while the node's stream answers. A prompt pong shows that the line is not the cause. */
@@ -740,22 +714,17 @@ public final class Attempts<N extends Target> {
     private boolean repeatsStrandedAttempt(Attempt<N> attempt, long nowNanos) {
         CallKind kind = driver.kind();
         Attempt<N> second = hedge.open();
-        if (!isStranded(attempt, nowNanos)
+        if (!stalls.isStranded(attempt, nowNanos)
                 || !kind.mayAbandon()
                 || (hedge.isUnapplied() && kind != CallKind.LEASE)
                 || !isRepeatable(attempt, nowNanos)
-                || (second != null && !isSilent(second, nowNanos))
+                || (second != null && !stalls.isSilent(second, nowNanos))
                 || attempt.node.isOverloaded(nowNanos)) {
             return false;
         }
         giveUp(attempt, nowNanos);
         dispatch();
         return true;
-    }
-
-    /** Whether its address answers on a new connection, while its own stays silent. */
-    private boolean isStranded(Attempt<N> attempt, long nowNanos) {
-        return attempt.sent && driver.isOnFormerConnection(attempt) && isSilent(attempt, nowNanos);
     }
 
     /** A repetition of a write cannot be applied before the first attempt's window is over. */
@@ -779,26 +748,6 @@ public final class Attempts<N extends Target> {
             history.doubt(silence, null);
         }
         driver.attemptFailed(silence, possiblyApplied);
-    }
-
-    /**
-     * A node worth leaving a silent one for; null if there is none. Each further return to a node takes twice as long, since one without pings may be merely
-     * slower than the patience is long.
-     */
-    private @Nullable N otherThan(Attempt<N> attempt, long nowNanos) {
-        N node = attempt.node;
-        N other = driver.best(node, nowNanos);
-        if (other == null || other.isInTrouble(nowNanos) || history.attemptsAt(other) > 0) {
-            history.avoidNone();
-            other = driver.best(node, nowNanos);
-        }
-        if (other == null || other.isInTrouble(nowNanos)) {
-            return null;
-        }
-        int doublings = Math.min(history.attemptsAt(other) - 1, MAX_DOUBLINGS);
-        boolean tooSoon = doublings > 0 && nowNanos - attempt.startNanos < patienceNanos() << doublings;
-        boolean later = other.isConnected() && OwnerOrder.isLate(other.lagNanos(nowNanos), node.lagNanos(nowNanos));
-        return tooSoon || later ? null : other;
     }
 
     // ---- Invariants ----

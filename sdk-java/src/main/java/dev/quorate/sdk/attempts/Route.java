@@ -32,6 +32,9 @@ public interface Route<N extends Target> {
     /** Whether the connection that would carry the call offers pings, and has brought no answer within {@link Attempts#RECENT_NANOS}. */
     boolean isQuiet(N node, long nowNanos);
 
+    /** Whether the lag of the stream that would carry the call is up to date; see {@link StreamLag#knowsLag}. */
+    boolean knowsLag(N node, long nowNanos);
+
     /** For how long beyond the round trip the attempt's connection has brought no byte, although it owes a message. */
     long silenceNanos(Attempt<N> attempt, long nowNanos);
 

@@ -28,6 +28,7 @@ public final class StreamLag {
     }
 
     private final AwakeClock clock;
+    private final Downloads downloads;
     private final long openedAtNanos;
     private final long patienceNanos;
     private final Runnable sendPing;
@@ -37,6 +38,7 @@ public final class StreamLag {
     private boolean ended;
     private long heardAtNanos;
     private long heardAtAwakeNanos;
+    private long bytesSinceMessage;
     private long answeredAtNanos;
     private long answeredAtWallMillis;
 
@@ -52,6 +54,7 @@ public final class StreamLag {
     // Of the last ping that has its pong.
     private long lastLagNanos;
     private long lastPingedAtNanos;
+    private long pongedAtNanos;
     private Backlog lastBacklog = Backlog.UNTOLD;
 
     /** Without pings: a call has waited, and nothing has come since {@link #silentSinceNanos}. */
@@ -61,9 +64,10 @@ public final class StreamLag {
     private boolean answerOwed;
 
     /** @param patienceNanos the silence that makes a node late if it offers no pings */
-    public StreamLag(AwakeClock clock, long patienceNanos, Runnable sendPing, long nowNanos) {
+    public StreamLag(AwakeClock clock, Downloads downloads, long patienceNanos, Runnable sendPing, long nowNanos) {
         this.openedAtNanos = nowNanos;
         this.clock = clock;
+        this.downloads = downloads;
         this.patienceNanos = patienceNanos;
         this.sendPing = sendPing;
     }
@@ -83,8 +87,18 @@ public final class StreamLag {
         ended = true;
     }
 
-    /** Bytes have come. They do not end a ping: they may have left the node long before it. */
+    /** A whole message has come. */
     public void heard(long nowNanos) {
+        bytesSinceMessage = 0;
+        heardPart(0, nowNanos);
+    }
+
+    /** Bytes have come. They do not end a ping: they may have left the node long before it. */
+    public void heardPart(long bytes, long nowNanos) {
+        bytesSinceMessage += bytes;
+        if (bytesSinceMessage >= Downloads.MIN_BYTES) {
+            downloads.arrived(nowNanos);
+        }
         heardAtAwakeNanos = clock.nanos(nowNanos);
         heardAtNanos = nowNanos;
         silent = false;
@@ -152,6 +166,16 @@ public final class StreamLag {
         return prompt;
     }
 
+    /** False while large answers may have filled the line since the last pong. A ping is open then. */
+    public boolean knowsLag(long nowNanos) {
+        boolean ponged = lowestNanos >= 0 && nowNanos - pongedAtNanos <= BETWEEN_PINGS_NANOS;
+        if (ponged || !downloads.areRecent(nowNanos) || !offersPings || ended) {
+            return true;
+        }
+        pingUnlessOpen(nowNanos);
+        return false;
+    }
+
     /** 0 at a node without pings. */
     public long roundTripNanos() {
         return lowestNanos >= 0 ? lowestNanos : offersPings ? greetingNanos : 0;
@@ -161,6 +185,7 @@ public final class StreamLag {
         if (pingOpen) {
             lastBacklog = backlog;
             lastPingedAtNanos = pingedAtNanos;
+            pongedAtNanos = nowNanos;
             pingOpen = false;
             long tookNanos = nowNanos - pingedAtNanos;
             lowestNanos = lowestNanos < 0 ? tookNanos : Math.min(lowestNanos, tookNanos);

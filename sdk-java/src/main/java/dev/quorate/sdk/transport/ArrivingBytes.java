@@ -3,17 +3,18 @@ package dev.quorate.sdk.transport;
 import io.grpc.CallOptions;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
+import java.util.function.LongConsumer;
 
 /** Tells of each part of a call's answers. On a slow line, a whole message can take longer than a healthy node may be silent. */
 final class ArrivingBytes extends ClientStreamTracer.Factory {
-    private final Runnable arrived;
+    private final LongConsumer arrived;
 
-    private ArrivingBytes(Runnable arrived) {
+    private ArrivingBytes(LongConsumer arrived) {
         this.arrived = arrived;
     }
 
     /** @param arrived runs on the client's loop, which is that of the socket */
-    static CallOptions telling(CallOptions options, Runnable arrived) {
+    static CallOptions telling(CallOptions options, LongConsumer arrived) {
         return options.withStreamTracerFactory(new ArrivingBytes(arrived));
     }
 
@@ -22,7 +23,7 @@ final class ArrivingBytes extends ClientStreamTracer.Factory {
         return new ClientStreamTracer() {
             @Override
             public void inboundWireSize(long bytes) {
-                arrived.run();
+                arrived.accept(bytes);
             }
         };
     }

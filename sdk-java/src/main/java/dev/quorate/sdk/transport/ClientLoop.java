@@ -1,6 +1,7 @@
 package dev.quorate.sdk.transport;
 
 import dev.quorate.sdk.attempts.AwakeClock;
+import dev.quorate.sdk.attempts.Downloads;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
@@ -24,6 +25,7 @@ public final class ClientLoop implements Executor {
     private final EventLoop loop;
     private final ClientTime time;
     private final AwakeClock awakeClock = new AwakeClock();
+    private final Downloads downloads = new Downloads();
 
     @SuppressWarnings("deprecation") // Its successor needs Netty 4.2, which older versions of gRPC do not bundle.
     public ClientLoop(String name, ClientTime time) {
@@ -47,6 +49,10 @@ public final class ClientLoop implements Executor {
 
     public AwakeClock awakeClock() {
         return awakeClock;
+    }
+
+    Downloads downloads() {
+        return downloads;
     }
 
     public boolean isCurrentThread() {

@@ -130,7 +130,8 @@ public final class NodeConnection {
                 (wanted, loops) -> Channels.builder(loop, nameLookups, settings, names)
                         .localSocketPicker(new SourcePort(wanted, loops))
                         .build());
-        lag = new NodeLag(this, loopStreams, settings.patience().toNanos());
+        lag = new NodeLag(
+                this, loopStreams, loop.downloads(), settings.patience().toNanos());
         topologyCalls = new TopologyCalls(this, loop, channel);
     }
 
@@ -239,7 +240,8 @@ public final class NodeConnection {
     }
 
     StreamLag newStreamLag(Runnable sendPing) {
-        return new StreamLag(loop.awakeClock(), settings.patience().toNanos(), sendPing, loop.nanos());
+        return new StreamLag(
+                loop.awakeClock(), loop.downloads(), settings.patience().toNanos(), sendPing, loop.nanos());
     }
 
     /** Called twice a second. */
@@ -519,9 +521,9 @@ public final class NodeConnection {
     }
 
     /** A part of the answer to a call of its own has come, behind which a pong may wait. */
-    void bytesArrived() {
+    void bytesArrived(long bytes) {
         if (stream != null) {
-            stream.lag.heard(loop.nanos());
+            stream.lag.heardPart(bytes, loop.nanos());
         }
     }
 

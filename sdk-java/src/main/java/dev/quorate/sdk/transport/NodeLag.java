@@ -1,5 +1,6 @@
 package dev.quorate.sdk.transport;
 
+import dev.quorate.sdk.attempts.Downloads;
 import dev.quorate.sdk.attempts.StreamLag;
 import dev.quorate.sdk.routing.OwnerOrder;
 import java.util.concurrent.TimeUnit;
@@ -14,10 +15,12 @@ public final class NodeLag {
 
     private final NodeConnection connection;
     private final LoopStreams loopStreams;
+    private final Downloads downloads;
     private final long patienceNanos;
     private long connectingSinceNanos;
 
-    NodeLag(NodeConnection connection, LoopStreams loopStreams, long patienceNanos) {
+    NodeLag(NodeConnection connection, LoopStreams loopStreams, Downloads downloads, long patienceNanos) {
+        this.downloads = downloads;
         this.connection = connection;
         this.loopStreams = loopStreams;
         this.patienceNanos = patienceNanos;
@@ -93,6 +96,16 @@ public final class NodeLag {
         if (stream != null) {
             stream.lag.pingUnlessOpen(nowNanos);
         }
+    }
+
+    /** See {@link StreamLag#knowsLag}. */
+    public boolean knowsLag(long position, long nowNanos) {
+        PipelineStream stream = streamFor(position);
+        if (stream == null && downloads.areRecent(nowNanos)) {
+            connection.connect();
+            return false;
+        }
+        return stream == null || stream.lag.knowsLag(nowNanos);
     }
 
     /** See {@link StreamLag#mayAnswer}. */

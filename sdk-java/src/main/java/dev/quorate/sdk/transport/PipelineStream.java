@@ -84,8 +84,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         call = channel.newCall(KvServiceGrpc.getPipelineMethod(), ArrivingBytes.telling(options, this::bytesArrived));
     }
 
-    private void bytesArrived() {
-        lag.heard(connection.nanos());
+    private void bytesArrived(long bytes) {
+        lag.heardPart(bytes, connection.nanos());
     }
 
     /** The limit is reached. A pong tells whether the calls that count are a backlog. */

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * and each keeps the order of its own messages.
  */
 public final class ClientLine {
-    private static final int FRAME_BYTES = 16 << 10;
+    static final int FRAME_BYTES = 16 << 10;
 
     public record Speed(long bytesPerSecond, long roundTripNanos) {
         /** Every message arrives at once. */

@@ -189,6 +189,11 @@ final class RoutedCall implements Driver<NodeWatch> {
     }
 
     @Override
+    public boolean knowsLag(NodeWatch node, long nowNanos) {
+        return node.stream.lag.knowsLag(nowNanos);
+    }
+
+    @Override
     public boolean isPromptAt(Attempt<NodeWatch> attempt, long thenNanos, long nowNanos) {
         return attempt.node().stream.lag.isPromptAt(thenNanos, nowNanos);
     }

@@ -5,6 +5,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.sdk.attempts.AttemptWindows;
 import dev.quorate.sdk.attempts.Attempts;
 import dev.quorate.sdk.attempts.CallKind;
+import dev.quorate.sdk.attempts.Downloads;
 import dev.quorate.sdk.attempts.RetryBudget;
 import dev.quorate.sdk.attempts.RetryPolicy;
 import dev.quorate.simulation.check.Findings;
@@ -30,6 +31,7 @@ final class RoutedClient {
 
     // Used by all calls.
     final ClientLine line;
+    final Downloads downloads = new Downloads();
     final long timeoutNanos;
     final SimWorld world;
     final SimCluster cluster;

@@ -57,7 +57,7 @@ final class RoutedStream {
         this.node = node;
         this.heard = heard;
         long openedAtNanos = now() - client.line.speed.roundTripNanos();
-        this.lag = new StreamLag(new AwakeClock(), Attempts.SILENT_NANOS, this::ping, openedAtNanos);
+        this.lag = new StreamLag(new AwakeClock(), client.downloads, Attempts.SILENT_NANOS, this::ping, openedAtNanos);
     }
 
     private long now() {
@@ -146,7 +146,7 @@ final class RoutedStream {
 
     private void toClient(int bytes, Runnable arrived) {
         nodeSentAtNanos = now();
-        client.line.toClient.carry(node, bytes, () -> lag.heard(now()), arrived);
+        client.line.toClient.carry(node, bytes, () -> lag.heardPart(ClientLine.FRAME_BYTES, now()), arrived);
     }
 
     private void ended(Operation operation, long number, ClientChannel.Reply reply) {

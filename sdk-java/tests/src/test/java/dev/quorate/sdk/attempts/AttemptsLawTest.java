@@ -261,6 +261,11 @@ class AttemptsLawTest {
         }
 
         @Override
+        public boolean knowsLag(RandomNode node, long atNanos) {
+            return chance(0.8);
+        }
+
+        @Override
         public boolean isPromptAt(Attempt<RandomNode> attempt, long thenNanos, long atNanos) {
             return chance(0.5);
         }

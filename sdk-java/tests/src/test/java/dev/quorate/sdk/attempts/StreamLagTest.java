@@ -9,7 +9,8 @@ class StreamLagTest {
 
     private final AwakeClock clock = new AwakeClock();
     private int pings;
-    private final StreamLag lag = new StreamLag(clock, 500 * MS, () -> pings++, 0);
+    private final Downloads downloads = new Downloads();
+    private final StreamLag lag = new StreamLag(clock, downloads, 500 * MS, () -> pings++, 0);
 
     /** The node is 80 ms away. */
     private void connect() {
@@ -24,6 +25,27 @@ class StreamLagTest {
 
     private void waits(long sinceMillis, long nowMillis) {
         lag.callWaits(sinceMillis * MS, true, nowMillis * MS);
+    }
+
+    @Test
+    void anOldPongTellsTheLagUnlessAnyConnectionBringsLargeAnswers() {
+        connect();
+        StreamLag other = new StreamLag(clock, downloads, 500 * MS, () -> {}, 0);
+        for (int message = 0; message < 3; message++) {
+            other.heardPart(5_000, 900 * MS);
+            other.heard(900 * MS);
+        }
+        assertThat(lag.knowsLag(1_000 * MS)).isTrue();
+        assertThat(pings).isEqualTo(1);
+
+        other.heardPart(5_000, 1_000 * MS);
+        other.heardPart(5_000, 1_004 * MS);
+        assertThat(lag.knowsLag(1_010 * MS)).isFalse();
+        assertThat(pings).isEqualTo(2);
+        pong(1_140);
+        assertThat(lag.knowsLag(1_150 * MS)).isTrue();
+        assertThat(lag.knowsLag(1_600 * MS)).isTrue();
+        assertThat(pings).isEqualTo(2);
     }
 
     @Test
