@@ -18,8 +18,8 @@ final class VersionIds {
         }
     }
 
-    /** Entries never change, so threads may overwrite each other's. */
-    private static final @Nullable ActorText[] RECENT = new ActorText[64];
+    /** Entries never change, so threads may overwrite each other's. Two actors that share a place make their text for each answer. */
+    private static final @Nullable ActorText[] RECENT = new ActorText[4096];
 
     private VersionIds() {}
 

@@ -240,7 +240,12 @@ public final class FieldWriter {
             return;
         }
         try {
-            target.writeUInt64NoTag(value);
+            // Most are tags and short lengths.
+            if (value >>> 7 == 0) {
+                target.writeRawByte((byte) value);
+            } else {
+                target.writeUInt64NoTag(value);
+            }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
