@@ -25,6 +25,7 @@ import dev.quorate.cli.key.PutCommand;
 import dev.quorate.cli.key.QueryCommand;
 import dev.quorate.cli.key.ScanCommand;
 import dev.quorate.cli.key.SetGroup;
+import dev.quorate.cli.key.TxnCommand;
 import dev.quorate.cli.key.WatchCommand;
 import dev.quorate.cli.kubernetes.ChartInstallation;
 import dev.quorate.cli.link.LinkGroup;
@@ -112,6 +113,7 @@ public final class Kvctl {
     /** The commands that help lists after those of the annotation: see {@link #lateCommand}. */
     private static final List<String> LATE_COMMANDS = List.of(
             "incr",
+            "txn",
             "set",
             "lock",
             "query",
@@ -206,6 +208,7 @@ public final class Kvctl {
     private static @Nullable Class<?> lateCommand(String name) {
         return switch (name) {
             case "incr" -> IncrCommand.class;
+            case "txn" -> TxnCommand.class;
             case "set" -> SetGroup.class;
             case "lock" -> LockCommand.class;
             case "query" -> QueryCommand.class;

@@ -1,6 +1,7 @@
 package dev.quorate.cli.backup;
 
 import com.google.protobuf.Timestamp;
+import dev.quorate.cli.bulk.TornTransactions;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Levels;
@@ -204,6 +205,8 @@ final class BackupCreateCommand extends KvctlCommand {
         }
         Catalog catalog = Catalog.read(endpoints, options().timeout());
         List<Bucket> buckets = selection.of(catalog.buckets());
+        TornTransactions.note("a backup", topology, buckets.stream().map(Bucket::getType))
+                .ifPresent(this::say);
         for (Bucket bucket : buckets) {
             if (bucket.getCompressed() && bucket.getDictionary().isEmpty()) {
                 say("warning: the backup has the values of " + bucket.getName()

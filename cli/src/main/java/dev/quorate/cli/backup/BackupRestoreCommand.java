@@ -8,6 +8,7 @@ import dev.quorate.cli.bulk.BulkTarget;
 import dev.quorate.cli.bulk.BulkWriter;
 import dev.quorate.cli.bulk.CopyTally;
 import dev.quorate.cli.bulk.ReadBack;
+import dev.quorate.cli.bulk.TornTransactions;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Endpoint;
@@ -121,6 +122,12 @@ final class BackupRestoreCommand extends KvctlCommand {
             }
             chooseTargets(backup.manifest(), BucketChanges.list(admin));
             targets.values().forEach(target -> target.requireType(admin.topology()));
+            TornTransactions.note(
+                            "a backup",
+                            admin.topology(),
+                            targets.values().stream()
+                                    .map(target -> target.saved().getType()))
+                    .ifPresent(this::say);
             List<Piece> pieces = chain.pieces(targets.keySet());
             Set<String> changed = BackupChain.bucketsOf(pieces.stream().filter(Piece::holdsChanges));
             RestoreJournal journal = new RestoreJournal(

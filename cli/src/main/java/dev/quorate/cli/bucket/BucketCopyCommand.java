@@ -8,6 +8,7 @@ import dev.quorate.cli.bulk.BulkWriter;
 import dev.quorate.cli.bulk.CopyTally;
 import dev.quorate.cli.bulk.OtherValues;
 import dev.quorate.cli.bulk.ReadBack;
+import dev.quorate.cli.bulk.TornTransactions;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -247,6 +249,8 @@ final class BucketCopyCommand extends KvctlCommand {
                 "FROM and TO are the same bucket of the same cluster; nothing was written");
         Topology.Bucket original = sourceCluster.bucket(from);
         Topology.Bucket copy = targetCluster.bucket(to);
+        TornTransactions.note("a copy", source, Stream.ofNullable(original).map(Topology.Bucket::getType))
+                .ifPresent(this::say);
         ByteString originalSeparator = original == null ? ByteString.EMPTY : original.getSeparator();
         ByteString wantedSeparator = separator == null
                 ? originalSeparator

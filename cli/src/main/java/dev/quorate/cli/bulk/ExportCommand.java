@@ -202,6 +202,13 @@ public final class ExportCommand extends KvctlCommand {
                         .map(Topology.Bucket::getName)
                         .toList()
                 : List.of(bucket == null ? "default" : bucket);
+        TornTransactions.note(
+                        "an export",
+                        topology,
+                        topology.getBucketsList().stream()
+                                .filter(each -> names.contains(each.getName()))
+                                .map(Topology.Bucket::getType))
+                .ifPresent(this::say);
         WidePrefix.find(RawText.bytes(prefix), topology, names::contains).forEach(wide -> say(wide.warning()));
         return names.stream()
                 .map(name -> BulkBucket.named(topology, name, "list the buckets: kvctl bucket ls"))

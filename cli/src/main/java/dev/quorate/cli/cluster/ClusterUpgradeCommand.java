@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
             "Level 9 keeps a repeated add from bringing a removed item of a set back.",
             "It also lets the cluster replace dead nodes: kvctl autoscale set --replace-after.",
             "Level 10 collects the keys of new local buckets while a link is down.",
+            "Level 11 adds transactions.",
             "Exits with 6 if a node runs an earlier release or is unreachable.",
             "",
             "Example:",

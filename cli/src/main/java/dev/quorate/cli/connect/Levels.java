@@ -42,6 +42,8 @@ public final class Levels {
     /** The replacement of dead nodes without an operator, and vacant members. */
     public static final int VACANCIES = 9;
 
+    public static final int TRANSACTIONS = 11;
+
     private Levels() {}
 
     public static int of(GetClusterResponse cluster) {
@@ -70,6 +72,11 @@ public final class Levels {
     /** As {@link #requireLifecycle}. */
     public static void requireGrowth(Topology topology) {
         require(GROWTH, topology, "raising the replicas");
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireTransactions(Topology topology) {
+        require(TRANSACTIONS, topology, "a transaction");
     }
 
     public static boolean allowCatalogs(Topology topology) {

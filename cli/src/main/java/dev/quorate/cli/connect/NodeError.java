@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
+import io.grpc.protobuf.StatusProto;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,12 @@ public final class NodeError {
     public static String detail(Status status, String name) {
         ErrorInfo info = info(status);
         return info == null ? "" : info.getMetadataOrDefault(name, "");
+    }
+
+    /** As {@link #detail(Status, String)}, of the node's error that has caused a failure. */
+    public static String detail(Throwable failure, String name) {
+        Status status = StatusProto.fromThrowable(failure);
+        return status == null ? "" : detail(status, name);
     }
 
     static @Nullable ErrorInfo info(Status status) {

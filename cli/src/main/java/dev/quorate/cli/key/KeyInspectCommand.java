@@ -82,6 +82,13 @@ public final class KeyInspectCommand extends KeyCommand {
 
     private void sayRemarks(InspectKeyResponse response) {
         for (Replica replica : response.getReplicasList()) {
+            if (replica.hasIntent()) {
+                InspectKeyResponse.Intent intent = replica.getIntent();
+                say(replica.getNode() + " has the key locked for a " + intent.getChange()
+                        + " by a transaction that began at " + Siblings.text(intent.getStartTime())
+                        + ". The next request for the key ends that transaction, if a majority of its record's owners answers: "
+                        + String.join(", ", intent.getRecordOwnersList()));
+            }
             if (replica.getError().equals("CORRUPT")) {
                 say(replica.getNode()
                         + " has a damaged record, and fetches it from the other owners. Without another replica, the key fails until 'kvctl repair accept-loss "
@@ -121,6 +128,14 @@ public final class KeyInspectCommand extends KeyCommand {
         json.add("hintedFor", Json.strings(replica.getHintedForList()));
         json.add("siblings", Json.array(Siblings.ordered(replica.getSiblingsList()), Siblings::json));
         json.add("context", Json.strings(replica.getContextList()));
+        if (replica.hasIntent()) {
+            JsonObject intent = new JsonObject();
+            intent.addProperty("change", replica.getIntent().getChange());
+            intent.addProperty("started", Siblings.text(replica.getIntent().getStartTime()));
+            intent.addProperty("record", replica.getIntent().getRecord());
+            intent.add("recordOwners", Json.strings(replica.getIntent().getRecordOwnersList()));
+            json.add("intent", intent);
+        }
         return json;
     }
 }

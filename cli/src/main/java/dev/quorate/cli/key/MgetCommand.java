@@ -3,6 +3,7 @@ package dev.quorate.cli.key;
 import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -10,16 +11,19 @@ import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
+import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.TransactGetRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Reads many keys at once; each succeeds or fails alone. */
+/** Reads many keys at once; each succeeds or fails alone, unless the read is atomic. */
 @Command(
         name = "mget",
         description = "Read several keys.",
@@ -35,20 +39,34 @@ public final class MgetCommand extends KeyCommand {
     @Mixin
     private QuorumOptions.ReadQuorum quorum;
 
+    @Option(
+            names = "--atomic",
+            description =
+                    "Read all keys as of one moment, or fail as a whole. Needs a linearizable bucket, and takes up to 128 keys.")
+    private boolean atomic;
+
     private final Table table = new Table("KEY", "VALUE", "VERSION", Siblings.EXPIRES).optional(Siblings.EXPIRES);
     private final List<String> failures = new ArrayList<>();
 
     @Override
     protected ExitCode run() {
         List<Key> keys = arguments.stream().map(this::key).toList();
-        List<List<Key>> batches = Batches.of(keys, key -> key.bytes().size() + 8);
+        CommandFailure.require(
+                !atomic || quorum.options().equals(ReadOptions.getDefaultInstance()),
+                "--atomic always reads a majority of the owners; leave out -c, --r, --pr and --mode");
+        List<List<Key>> batches =
+                atomic ? List.of(keys) : Batches.of(keys, key -> key.bytes().size() + 8);
         try (ClusterConnection cluster = connect()) {
             CommandFailure broken = null;
             for (List<Key> batch : batches) {
                 SortedMap<Integer, MultiGetResponse> outcomes = new TreeMap<>();
                 if (broken == null) {
                     try {
-                        readBatch(cluster, batch, outcomes);
+                        if (atomic) {
+                            readAtomically(cluster, batch, outcomes);
+                        } else {
+                            readBatch(cluster, batch, outcomes);
+                        }
                     } catch (CommandFailure failure) {
                         if (batch == batches.get(0) && outcomes.isEmpty()) {
                             throw failure;
@@ -78,6 +96,18 @@ public final class MgetCommand extends KeyCommand {
                     .forEachRemaining(response -> outcomes.put(response.getIndex(), response));
             return true;
         });
+    }
+
+    private void readAtomically(
+            ClusterConnection cluster, List<Key> keys, SortedMap<Integer, MultiGetResponse> outcomes) {
+        Levels.requireTransactions(cluster.topology());
+        TransactGetRequest.Builder request = TransactGetRequest.newBuilder();
+        keys.forEach(key -> request.addItemsBuilder().setBucket(bucket()).setKey(key.bytes()));
+        cluster.call(Effect.READS, stubs -> stubs.kv().transactGet(request.build()))
+                .getResponsesList()
+                .forEach(response -> outcomes.put(
+                        outcomes.size(),
+                        MultiGetResponse.newBuilder().setResponse(response).build()));
     }
 
     private void print(List<Key> keys, SortedMap<Integer, MultiGetResponse> outcomes, String unanswered) {

@@ -6,6 +6,7 @@ import dev.quorate.proto.admin.v1.AwaitSnapshotResponse;
 import dev.quorate.proto.admin.v1.BeginSnapshotRequest;
 import dev.quorate.proto.admin.v1.FinishSnapshotRequest;
 import dev.quorate.proto.admin.v1.FinishSnapshotResponse;
+import dev.quorate.proto.admin.v1.HoldSnapshotRequest;
 import dev.quorate.proto.admin.v1.PartReport;
 import dev.quorate.proto.admin.v1.RemoveSnapshotRequest;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The parts with one id, from their beginning to the nodes' verdict. */
 final class SnapshotAttempt {
@@ -56,8 +58,64 @@ final class SnapshotAttempt {
         absent.put(node, cause);
     }
 
-    /** Returns when each member has taken its part, or has failed. */
-    void take(Collection<String> members, boolean forUpload) throws InterruptedException {
+    /**
+     * Returns when each member has taken its part, or has failed.
+     *
+     * @param hold for so long transactions wait for the cut of all parts; null if the cluster has none
+     * @return false if that was too short, so that the parts do not count
+     */
+    boolean take(Collection<String> members, boolean forUpload, @Nullable Duration hold) throws InterruptedException {
+        if (hold == null) {
+            await(begin(members, forUpload));
+            return true;
+        }
+        Set<String> flushed =
+                step(members, HoldSnapshotRequest.Step.STEP_FLUSH, hold).keySet();
+        // No part is cut before all nodes hold, and no node is released before all parts are cut (transactions.md M12).
+        Set<String> holding =
+                step(flushed, HoldSnapshotRequest.Step.STEP_HOLD, hold).keySet();
+        Set<String> begun;
+        SortedMap<String, Boolean> kept;
+        try {
+            begun = awaitCuts(begin(holding, forUpload), hold);
+        } finally {
+            kept = step(holding, HoldSnapshotRequest.Step.STEP_RELEASE, hold);
+        }
+        kept.keySet().retainAll(begun);
+        if (kept.containsValue(false)) {
+            return false;
+        }
+        await(kept.keySet());
+        return true;
+    }
+
+    /** Leaves out the nodes that fail. */
+    private SortedMap<String, Boolean> step(Collection<String> members, HoldSnapshotRequest.Step step, Duration hold)
+            throws InterruptedException {
+        HoldSnapshotRequest request = HoldSnapshotRequest.newBuilder()
+                .setId(id)
+                .setStep(step)
+                .setHoldMillis((int) hold.toMillis())
+                .build();
+        SnapshotNodes.Answers<Boolean> answers = nodes.ask(
+                members,
+                step == HoldSnapshotRequest.Step.STEP_FLUSH ? "flush" : "answer",
+                stub -> stub.holdSnapshot(request).getDone());
+        answers.problems().forEach(this::leaveOut);
+        return answers.given();
+    }
+
+    /** Returns the nodes whose parts are cut. */
+    private Set<String> awaitCuts(Set<String> begun, Duration hold) throws InterruptedException {
+        SortedMap<String, Boolean> cut = step(begun, HoldSnapshotRequest.Step.STEP_AWAIT_CUT, hold);
+        while (cut.containsValue(false)) {
+            cut = step(cut.keySet(), HoldSnapshotRequest.Step.STEP_AWAIT_CUT, hold);
+        }
+        return cut.keySet();
+    }
+
+    /** Returns the nodes that have begun. */
+    private Set<String> begin(Collection<String> members, boolean forUpload) throws InterruptedException {
         toDiscard.addAll(members);
         BeginSnapshotRequest begin = BeginSnapshotRequest.newBuilder()
                 .setName(name)
@@ -72,7 +130,7 @@ final class SnapshotAttempt {
                 throw exists(name, node + " has another snapshot of the name " + name);
             }
         });
-        await(begun.given().keySet());
+        return begun.given().keySet();
     }
 
     static CommandFailure exists(String name, String finding) {

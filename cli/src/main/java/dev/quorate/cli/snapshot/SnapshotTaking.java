@@ -3,6 +3,7 @@ package dev.quorate.cli.snapshot;
 import dev.quorate.cli.cluster.MoveProgress;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -38,6 +39,9 @@ final class SnapshotTaking {
 
     private static final int ID_BYTES = 8;
 
+    private static final Duration FIRST_HOLD = Duration.ofSeconds(1);
+    private static final Duration MAX_HOLD = Duration.ofSeconds(30);
+
     /**
      * @param patience for moving slots, over all attempts
      * @param pause before an attempt or a call is repeated
@@ -51,6 +55,8 @@ final class SnapshotTaking {
     private final List<Long> newestRings = new ArrayList<>();
     private Duration waited = Duration.ZERO;
     private SnapshotNodes nodes;
+    private Duration hold = FIRST_HOLD;
+    private boolean holdLapsed;
 
     SnapshotTaking(Order order, AdminConnection admin, GlobalOptions options, Consumer<String> progress) {
         this.order = order;
@@ -76,13 +82,23 @@ final class SnapshotTaking {
             }
             for (int number = 1; number <= MOST_ATTEMPTS; number++) {
                 if (number > 1) {
-                    progress.accept("the ring has changed meanwhile: attempt " + number + " of " + MOST_ATTEMPTS);
+                    progress.accept((holdLapsed
+                                    ? "transactions went on before all parts were cut"
+                                    : "the ring has changed meanwhile")
+                            + ": attempt " + number + " of " + MOST_ATTEMPTS);
                     Thread.sleep(order.pause().toMillis());
                 }
                 TakenSnapshot taken = attempt(awaitNoMoves());
                 if (taken != null) {
                     return taken;
                 }
+            }
+            if (holdLapsed) {
+                throw new CommandFailure(
+                        ExitCode.UNAVAILABLE,
+                        "the nodes did not cut their parts within " + Quantities.duration(MAX_HOLD.toMillis())
+                                + ", for which transactions wait; no snapshot was taken",
+                        "look for a slow disk with 'kvctl cluster status', and run the command again");
             }
             throw new CommandFailure(
                     ExitCode.UNAVAILABLE,
@@ -139,7 +155,12 @@ final class SnapshotTaking {
             }
         }
         try {
-            attempt.take(owners, order.forUpload());
+            holdLapsed =
+                    !attempt.take(owners, order.forUpload(), cluster.getLevel() >= Levels.TRANSACTIONS ? hold : null);
+            if (holdLapsed) {
+                hold = Collections.min(List.of(hold.multipliedBy(2), MAX_HOLD));
+                return null;
+            }
             leaveOutLaggards(attempt);
             if (attempt.reports().isEmpty()) {
                 throw new CommandFailure(

@@ -49,6 +49,7 @@ final class TopJson {
             NodeLoad load = node.getLoad();
             json.addProperty("getsPerSecond", load.getGetsPerSecond());
             json.addProperty("writesPerSecond", load.getWritesPerSecond());
+            json.addProperty("transactionsPerSecond", load.getTransactionsPerSecond());
             json.addProperty("errorsPerSecond", load.getErrorsPerSecond());
             if (load.hasP99()) {
                 json.addProperty("p99Seconds", Durations.toSecondsAsDouble(load.getP99()));

@@ -145,6 +145,25 @@ public final class NodeCore {
         return call(shard -> shard.replica().recovering().store()).thenRun(() -> {});
     }
 
+    /** Once this has completed, this node stores no record of a transaction until the release, or for that time (transactions.md M12). */
+    public CompletionStage<Void> holdTransactions(String snapshotId, Duration limit) {
+        return call(shard -> {
+                    shard.replica().snapshotHold().begin(snapshotId, limit);
+                    return CompletableFuture.completedFuture(true);
+                })
+                .thenRun(() -> {});
+    }
+
+    /** Call when the parts of all nodes are cut. Tells whether this node has stored no such record meanwhile, without which its part must not count. */
+    public CompletionStage<Boolean> releaseTransactions(String snapshotId) {
+        return call(shard -> {
+                    shard.replica().snapshotHold().release(snapshotId);
+                    return CompletableFuture.completedFuture(
+                            shard.replica().snapshotHold().wasKept(snapshotId));
+                })
+                .thenApply(kept -> !kept.contains(false));
+    }
+
     /** From any thread: the state of such a copy, from all entries of its table META. */
     public PartState stateOfPart(List<Storage.Entry> meta) {
         return PartState.read(

@@ -14,6 +14,7 @@ import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
@@ -85,6 +86,7 @@ public final class Router {
         this.gateway = new LinkGateway(own.replica(), own.links(), this::onPeerRequest);
         this.members = new MemberPoll(own.replica(), this::onPeerRequest);
         this.changes = new MemberChanges(this.shards, own, loops);
+        own.routeThrough(this::onPeerRequest);
         this.passed = node.metrics().counter("operations_passed_total", "Requests passed to another event loop");
         this.notPassed =
                 node.metrics().counter("operations_not_passed_total", "Requests refused: too many wait for a loop");
@@ -167,6 +169,12 @@ public final class Router {
     public CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
             ClientChanges request, @Nullable Duration timeout) {
         return own.changes(request, this::onPeerRequest, timeout);
+    }
+
+    /** This loop coordinates it, whichever shards have its keys. */
+    public CompletionStage<Result<ClientTransaction.TransactionAnswer>> transact(
+            ClientTransaction request, @Nullable Duration timeout) {
+        return own.transact(request, timeout);
     }
 
     /** The record of each owner of a key. */

@@ -5,6 +5,7 @@ import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.Inspection;
 import dev.quorate.core.coordination.feed.ChangeCoordinator;
+import dev.quorate.core.coordination.transaction.TransactionCoordinator;
 import dev.quorate.core.coordination.write.DotMint;
 import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.hints.HintDelivery;
@@ -16,6 +17,7 @@ import dev.quorate.core.link.LinkReceiver;
 import dev.quorate.core.link.Links;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
@@ -24,9 +26,11 @@ import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.peer.Fitness;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
@@ -91,12 +95,14 @@ public final class Shard {
     private final FitnessMonitor monitor;
     private final RecordRescue rescue;
     private final Coordinator coordinator;
+    private final TransactionCoordinator transactions;
     private final DotMint mint;
     private final HybridClockMark clockMark;
     private final Capacity capacity;
     private final ValueCompression compression;
     private final Metrics.Counter refusedOverloaded;
     private NodeState state = NodeState.STARTING;
+    private OwnNode router = this::onPeerRequest;
 
     Shard(NodeConfig config, NodeContext node, NodeServices whole, ShardRange range, NodeEnvironment ports) {
         this.node = node;
@@ -135,6 +141,8 @@ public final class Shard {
         this.monitor = new FitnessMonitor(node, range.loop());
         this.coordinator = new Coordinator(
                 replica, side, monitor, mint, capacity, throttle, ports.compression(), config.clusterKey());
+        this.transactions = coordinator.forTransactions(
+                (from, request, timeout, answer) -> router.onPeerRequest(from, request, timeout, answer));
         this.hints = new HintDelivery(replica, config.handoff(), throttle);
         this.antiEntropy =
                 new AntiEntropy(replica, side, config.antiEntropy(), throttle, hints.begunAfter(), hints::backlogWith);
@@ -144,7 +152,13 @@ public final class Shard {
         this.erasure = new SpanErasure(replica, transfers, antiEntropy);
         this.linkReceiver = new LinkReceiver(replica, side, throttle, config.clusterNumber());
         this.collector = new Collector(
-                replica, config.clusterNumber(), links, throttle, config.scanRates(), this::onPeerRequest);
+                replica,
+                config.clusterNumber(),
+                links,
+                throttle,
+                config.scanRates(),
+                this::onPeerRequest,
+                transactions::sweeps);
         this.scanPages = new ScanPages(replica, throttle, config.scanRates());
         this.changePages = new ChangePages(replica, throttle);
         this.changes = coordinator.forChanges(new CursorToken(config.clusterKey(), config.clusterNumber()));
@@ -164,6 +178,11 @@ public final class Shard {
         Transfers.divide(entries);
         Collector.divide(entries);
         FeedUpkeep.divide(entries);
+    }
+
+    /** The steps of transactions reach the other shards of this node that way. */
+    void routeThrough(OwnNode entrance) {
+        router = entrance;
     }
 
     /** Reads the stored state. Call when the stored ring is known. */
@@ -356,6 +375,11 @@ public final class Shard {
         return admitted(timeout, (left, done) -> changes.read(request, own, left, done));
     }
 
+    CompletionStage<Result<ClientTransaction.TransactionAnswer>> transact(
+            ClientTransaction request, @Nullable Duration timeout) {
+        return admitted(timeout, (left, done) -> transactions.transact(request, left, done));
+    }
+
     ChangePages changePages() {
         return changePages;
     }
@@ -430,13 +454,18 @@ public final class Shard {
         }
         // Checked after the read as well, since many reads may have waited for the disk together.
         Consumer<PeerReply> teller = reads ? reply -> answer.accept(unlessExhausted(reply)) : answer;
-        boolean coordinates = request instanceof PeerRequest.ForwardGet || request instanceof PeerRequest.ForwardWrite;
+        boolean coordinates = request instanceof PeerRequest.ForwardGet
+                || request instanceof PeerRequest.ForwardWrite
+                || request instanceof PeerRequest.TakeStep;
         if (!coordinates) {
             prepareStamps();
             coordinator.onPeerRequest(from, keyed, bounded(timeout), teller);
             return;
         }
-        if (refusal() != null) {
+        // The operations that use up the capacity may all wait for this one.
+        boolean releases =
+                request instanceof PeerRequest.TakeStep take && take.step().releases();
+        if (!(releases && state == NodeState.READY) && refusal() != null) {
             // Nothing was done, so the other node may ask the next owner.
             answer.accept(new PeerReply.Refused(
                     state == NodeState.READY ? PeerReply.Refusal.OVERLOADED : PeerReply.Refusal.NOT_READY));
@@ -461,6 +490,9 @@ public final class Shard {
     }
 
     static boolean readsValues(PeerRequest request) {
+        if (request instanceof PeerRequest.TakeStep take) {
+            return take.step() instanceof TransactionStep.Lock lock && lock.reads();
+        }
         boolean writes = request instanceof PeerRequest.Replicate || request instanceof PeerRequest.ForwardWrite;
         return request instanceof PeerRequest.ScanPage || request instanceof PeerRequest.Keyed && !writes;
     }
@@ -580,5 +612,12 @@ public final class Shard {
         }
         Duration longest = replica.config().maxTimeout();
         return timeout.compareTo(longest) > 0 ? longest : timeout;
+    }
+
+    /** Of any key, also in a bucket that clients do not see. Empty if this node does not know that bucket yet. */
+    public List<NodeId> ownersOf(Key key) {
+        return replica.keyspace().knowsBucketOf(key)
+                ? coordinator.placement(key).owners()
+                : List.of();
     }
 }

@@ -16,6 +16,7 @@ import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.RegisterPlans;
 import dev.quorate.simulation.plan.SlowLinePlans;
 import dev.quorate.simulation.plan.SnapshotPlans;
+import dev.quorate.simulation.plan.TransactionPlans;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.SimLoops;
 import java.util.List;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfTypes.class,
             SimCommand.OfChanges.class,
             SimCommand.OfLinearizable.class,
+            SimCommand.OfTransactions.class,
             SimCommand.OfLimping.class,
             SimCommand.OfSlowLines.class,
             SimCommand.OfPauses.class,
@@ -195,6 +197,29 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return RegisterPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim transactions}. */
+    @Command(
+            name = "transactions",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Run clusters with faults and snapshots, and check that transactions are strictly serializable.")
+    static final class OfTransactions extends SweepCommand {
+        OfTransactions() {
+            super("sim transactions", List.of("transaction", "snapshot_holds_", "sim_transaction", "sim_snapshots_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return TransactionPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return TransactionPlans.plan(seed, mostLoops);
         }
     }
 

@@ -69,6 +69,7 @@ class ArchitectureTest {
             COORDINATION + ".read",
             COORDINATION + ".write",
             COORDINATION + ".linearizable",
+            COORDINATION + ".transaction",
             COORDINATION + ".scan",
             COORDINATION + ".query",
             COORDINATION + ".feed",

@@ -11,6 +11,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.Consistency;
@@ -93,6 +94,7 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
             Duration.ofDays(14));
 
     private final Bucket bucket;
+    private final LifecycleConfig lifecycle;
     private final RegisterHistory history = new RegisterHistory();
     private final List<SimMessage> parked = new ArrayList<>();
     private final List<Predicate<SimMessage>> parking = new ArrayList<>();
@@ -105,7 +107,12 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
     }
 
     ConsensusWorld(int owners, int level) {
+        this(owners, level, LifecycleWorld.QUICK);
+    }
+
+    ConsensusWorld(int owners, int level, LifecycleConfig lifecycle) {
         super(7);
+        this.lifecycle = lifecycle;
         int majority = owners / 2 + 1;
         this.bucket = new Bucket(
                         Bucket.DEFAULT_NAME,
@@ -162,6 +169,13 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
             onTheWay().addAll(due);
             pass(MOMENT);
         };
+    }
+
+    /** Delivers the messages that wait, and goes on parking later ones. */
+    void deliverParked() {
+        onTheWay().addAll(parked);
+        parked.clear();
+        deliver();
     }
 
     /** Loses the messages that wait, and parks no more. */
@@ -355,7 +369,7 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
                     TRANSFERS,
                     LinkConfig.DEFAULTS,
                     Duration.ZERO,
-                    LifecycleWorld.QUICK);
+                    lifecycle);
         }
 
         @Override

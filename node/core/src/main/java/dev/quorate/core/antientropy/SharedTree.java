@@ -5,6 +5,7 @@ import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Growth;
+import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.NarrowSums;
@@ -31,6 +32,11 @@ final class SharedTree {
             int replicas = raise == null ? bucket.n() : raise.after().n();
             if (replicas < local.node().table().width()) {
                 narrow.put(bucket.id(), replicas);
+            }
+        }
+        for (Bucket bucket : TransactionBuckets.inUse(local.node().ring().state())) {
+            if (bucket.n() < local.node().table().width()) {
+                narrow.put(bucket.id(), bucket.n());
             }
         }
         local.tree().narrow().follow(narrow);

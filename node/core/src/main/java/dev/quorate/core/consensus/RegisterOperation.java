@@ -1,6 +1,9 @@
 package dev.quorate.core.consensus;
 
+import dev.quorate.core.model.Key;
+import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.version.Intent;
 
 /** What a client asks of a linearizable key. */
 public sealed interface RegisterOperation {
@@ -18,6 +21,24 @@ public sealed interface RegisterOperation {
         public boolean addsValue() {
             return !command.isDelete();
         }
+    }
+
+    /** A step of a transaction, on this key. */
+    record TakeStep(Key key, TransactionStep step) implements RegisterOperation {
+        @Override
+        public boolean addsValue() {
+            return step.addsValue();
+        }
+
+        @Override
+        public boolean waitsFor(Intent intent) {
+            return step instanceof TransactionStep.Lock lock && !lock.run().equals(intent.run());
+        }
+    }
+
+    /** Whether it leaves a key with this intent as it is, and has to be submitted again when the intent has gone (transactions.md M3). */
+    default boolean waitsFor(Intent intent) {
+        return true;
     }
 
     /** Whether a full disk refuses it. */

@@ -39,7 +39,7 @@ public final class Registers {
     public static final String WAITING = "waiting";
 
     /** For one key. */
-    static final int MAX_WAITING = 4096;
+    public static final int MAX_WAITING = 4096;
 
     static final int MAX_BATCH = 256;
 
@@ -112,12 +112,10 @@ public final class Registers {
             RegisterOperation operation, Key key, KeyHash hash, Duration timeout, Consumer<Result<Chosen>> done) {
         KeyQueue queue = queues.get(hash);
         Failure refusal = operation.addsValue() ? refusedByStorage(WriteKind.CLIENT_PUT) : null;
-        if (queue != null && queue.waiting.size() >= MAX_WAITING) {
-            metrics.refusedRequests.increment();
-            refusal = Failure.of(Failure.Kind.OVERLOADED)
-                    .with("node", node.self())
-                    .with(WAITING, MAX_WAITING)
-                    .with("cause", MAX_WAITING + " operations wait for this key");
+        boolean releases = operation instanceof RegisterOperation.TakeStep take
+                && take.step().releases();
+        if (queue != null && queue.waiting.size() >= MAX_WAITING && !releases) {
+            refusal = refusalOfFullQueue();
         }
         if (refusal != null) {
             done.accept(Result.failed(refusal));
@@ -133,6 +131,20 @@ public final class Registers {
         opened.waiting.add(request);
         queues.put(hash, opened);
         serve(hash, opened);
+    }
+
+    /** Counts a refusal. */
+    public Failure refusalOfFullQueue() {
+        metrics.refusedRequests.increment();
+        return Failure.of(Failure.Kind.OVERLOADED)
+                .with("node", node.self())
+                .with(WAITING, MAX_WAITING)
+                .with("cause", MAX_WAITING + " operations wait for this key");
+    }
+
+    /** For a key that will hardly be written again, and would push the terms of others out. */
+    public void forgetTerm(KeyHash hash) {
+        terms.take(hash);
     }
 
     private void serve(KeyHash hash, KeyQueue queue) {

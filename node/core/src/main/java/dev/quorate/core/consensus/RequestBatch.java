@@ -133,7 +133,7 @@ final class RequestBatch {
     /** Reads alone need no accept if the state is chosen already (consensus.md P6). */
     void begin() {
         for (QueuedRequest request : requests) {
-            if (request.operation() instanceof RegisterOperation.WriteValue) {
+            if (!(request.operation() instanceof RegisterOperation.ReadValue)) {
                 attempt();
                 return;
             }

@@ -25,15 +25,17 @@ final class Transitions {
 
     private final LocalReplica local;
     private final ValueCompression compression;
+    private final StepTransitions steps;
 
     Transitions(LocalReplica local, ValueCompression compression) {
         this.local = local;
         this.compression = compression;
+        this.steps = new StepTransitions(local, this);
     }
 
-    /** The state itself, unless its value has expired by then. */
+    /** The state itself, unless its value has expired by then. A locked value does not end (transactions.md M3). */
     RegisterState afterExpiry(RegisterState state, long nowMillis) {
-        return state.expires() && state.expiryMillis() <= nowMillis ? state.expired() : state;
+        return state.intent() == null && state.expires() && state.expiryMillis() <= nowMillis ? state.expired() : state;
     }
 
     /** What a read answers if the state is chosen; null if the read has to change it, by an expiry or a touch (consensus.md P10). */
@@ -46,6 +48,12 @@ final class Transitions {
 
     /** The state after the operation, which is the same instance if nothing changes; or why the operation is refused. */
     Result<RegisterState> apply(RegisterOperation operation, RegisterState state, long version, long nowMillis) {
+        if (state.intent() != null && operation.waitsFor(state.intent())) {
+            return Result.of(state);
+        }
+        if (operation instanceof RegisterOperation.TakeStep take) {
+            return steps.apply(take.key(), take.step(), state, version, nowMillis);
+        }
         return operation instanceof RegisterOperation.ReadValue read
                 ? Result.of(touched(state, read.touchMillis(), nowMillis))
                 : write((RegisterOperation.WriteValue) operation, state, version, nowMillis);
@@ -53,15 +61,14 @@ final class Transitions {
 
     /** A gain of less than a tenth is skipped, so that a session that is read all the time is seldom written. */
     private RegisterState touched(RegisterState state, long lifeMillis, long nowMillis) {
-        if (lifeMillis == 0 || !state.expires()) {
+        if (lifeMillis == 0 || !state.expires() || state.intent() != null) {
             return state;
         }
         long wanted = expiryAfter(lifeMillis, nowMillis);
         return 10 * (wanted - state.expiryMillis()) >= lifeMillis ? state.withExpiry(wanted) : state;
     }
 
-    private Result<RegisterState> write(
-            RegisterOperation.WriteValue write, RegisterState state, long version, long nowMillis) {
+    Result<RegisterState> write(RegisterOperation.WriteValue write, RegisterState state, long version, long nowMillis) {
         WriteCommand command = write.command();
         long expected = expectedVersion(command);
         // A version never returns, so this proves that no earlier attempt was applied. An absence can return.
@@ -98,7 +105,7 @@ final class Transitions {
      * call. So a life that is over a second short counts from the retry, as after a touch (clocks.md Z6). An increment may have kept an older expiry,
      * which must stay, so its retry fails instead.
      */
-    private Result<RegisterState> confirmed(RegisterState state, WriteCommand command, long nowMillis) {
+    Result<RegisterState> confirmed(RegisterState state, WriteCommand command, long nowMillis) {
         if (!state.expires() || !command.expires() || command.expirySeconds() != 0) {
             return Result.of(state);
         }
@@ -190,15 +197,15 @@ final class Transitions {
 
     private Result<RegisterState> written(
             RegisterOperation.WriteValue write, RegisterState before, Bytes value, long expiryMillis, long version) {
+        return Result.of(replaced(before, write.command().kind(), value, expiryMillis, version, write.writer()));
+    }
+
+    /** It keeps the lineage (consensus.md P8), and has no intent. */
+    RegisterState replaced(
+            RegisterState before, Sibling.Content kind, Bytes value, long expiryMillis, long version, long writer) {
         local.hybridClock().observe(before.hybridTime());
-        return Result.of(new RegisterState(
-                write.command().kind(),
-                value,
-                expiryMillis,
-                local.hybridClock().next(),
-                version,
-                write.writer(),
-                before.lineage()));
+        return new RegisterState(
+                kind, value, expiryMillis, local.hybridClock().next(), version, writer, before.lineage());
     }
 
     private static Result<RegisterState> invalid(String field, String cause) {

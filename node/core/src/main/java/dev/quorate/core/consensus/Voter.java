@@ -133,6 +133,9 @@ final class Voter {
         if (local.refusesAsOld(request.asOf())) {
             return PeerReply.Refusal.EXPIRED;
         }
+        if (request.object() != null && local.snapshotHold().refuses(request.key())) {
+            return PeerReply.Refusal.OVERLOADED;
+        }
         Storage.Pressure pressure =
                 request.object() == null ? null : node.storage().refusal(kind);
         if (pressure == null) {

@@ -13,6 +13,7 @@ import dev.quorate.core.coordination.request.DatedAnswers;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.coordination.request.QuietOwners;
 import dev.quorate.core.coordination.scan.ScanCoordinator;
+import dev.quorate.core.coordination.transaction.TransactionCoordinator;
 import dev.quorate.core.coordination.write.DotMint;
 import dev.quorate.core.coordination.write.RequestLedger;
 import dev.quorate.core.coordination.write.Touch;
@@ -35,6 +36,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.OwnNode;
@@ -46,6 +48,7 @@ import dev.quorate.core.replica.Ownership;
 import dev.quorate.core.replica.QueryPages;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.PreferenceList;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
@@ -208,6 +211,15 @@ public final class Coordinator {
         if (!refusesUntimed(!node.time().isKnown(), done)) {
             queries.query(query, own, timeout, dated.ofPage(ClientQuery.QueryAnswer::keys, done));
         }
+    }
+
+    /**
+     * Creates the coordinator of transactions. Call it once.
+     *
+     * @param own the keys of a transaction may belong to other shards
+     */
+    public TransactionCoordinator forTransactions(OwnNode own) {
+        return new TransactionCoordinator(local, gate, capacity, forwarder, registers, own);
     }
 
     /** Creates the coordinator of change feeds, which reads keys as this one does. */
@@ -483,6 +495,7 @@ public final class Coordinator {
     private void carryOut(PeerRequest.Keyed request, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.ForwardGet get && clockGate.refuses(get.command())
                 || request instanceof PeerRequest.ForwardWrite && clockGate.refusesWrites()
+                || request instanceof PeerRequest.TakeStep && clockGate.refusesWrites()
                 || request instanceof PeerRequest.Vote && clockGate.refuses(request.key())) {
             answer.accept(PeerReply.Refused.NOT_READY);
         } else if (request instanceof PeerRequest.Replicate replicate) {
@@ -493,6 +506,8 @@ public final class Coordinator {
             queryPages.read(page, hash, answer);
         } else if (request instanceof PeerRequest.Vote vote) {
             registers.vote(vote, hash, answer);
+        } else if (request instanceof PeerRequest.TakeStep take) {
+            takeStep(take, hash, timeout, answer);
         } else if (request instanceof PeerRequest.Inspect inspect) {
             replicaSide.inspect(inspect.key(), answer);
         } else if (request instanceof PeerRequest.ForwardGet get) {
@@ -533,6 +548,22 @@ public final class Coordinator {
         }
     }
 
+    private void takeStep(PeerRequest.TakeStep take, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
+        if (!ownsOrRefuses(take, hash, answer)) {
+            return;
+        }
+        boolean ofKey = take.step() instanceof TransactionStep.Lock || take.step() instanceof TransactionStep.Resolve;
+        if (!node.ring().state().allows(Feature.TRANSACTIONS)) {
+            // The sender has the later ring, which gossip will bring.
+            answer.accept(PeerReply.Refused.NOT_READY);
+        } else if (!registers.serves(take.key()) || ofKey == local.keyspace().isTransactionRecord(take.key())) {
+            answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
+        } else {
+            registers.stepHere(
+                    take.key(), take.step(), hash, timeout, result -> answer.accept(new PeerReply.StepTaken(result)));
+        }
+    }
+
     private boolean ownsOrRefuses(PeerRequest.Keyed request, KeyHash hash, Consumer<PeerReply> answer) {
         boolean owns = ownership.owners(request.key(), hash).contains(node.self());
         boolean unfenced = owns
@@ -552,7 +583,7 @@ public final class Coordinator {
         }
     }
 
-    private Placement placement(Key key) {
+    public Placement placement(Key key) {
         KeyHash hash = local.keyspace().hash(key);
         List<NodeId> owners = ownership.owners(key, hash);
         int slot = ownership.slot(hash);

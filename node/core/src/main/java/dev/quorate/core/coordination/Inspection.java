@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.VersionedObject;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param error why the node did not answer
  * @param behind whether this owner lacks something that another node has
  * @param hintedFor owners for which the node keeps hints
+ * @param intent null unless a transaction has locked the key there
  */
 public record Inspection(
         NodeId node,
@@ -20,4 +22,5 @@ public record Inspection(
         Optional<String> error,
         @Nullable VersionedObject object,
         boolean behind,
-        List<NodeId> hintedFor) {}
+        List<NodeId> hintedFor,
+        @Nullable Intent intent) {}

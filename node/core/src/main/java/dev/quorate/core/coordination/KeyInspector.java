@@ -134,7 +134,10 @@ final class KeyInspector {
                         object != null && plain == null ? Optional.of(PlainValues.unreadable()) : problem,
                         plain,
                         behind,
-                        answer == null ? List.of() : answer.hintedFor()));
+                        answer == null ? List.of() : answer.hintedFor(),
+                        object != null && RegisterState.isLocked(object)
+                                ? RegisterState.of(object).intent()
+                                : null));
             }
         }
         done.complete(Result.of(inspections));

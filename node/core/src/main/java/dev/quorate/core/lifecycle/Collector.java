@@ -16,6 +16,7 @@ import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.storage.ShardEntries;
+import dev.quorate.core.version.StoredRecord;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -56,7 +57,14 @@ public final class Collector {
         }
     }
 
+    /** Ends what the crash of a transaction's coordinator has left. */
+    public interface TransactionSweep {
+        /** Returns false if the transaction has started since that second, and so may still be under way. */
+        boolean sweeps(StoredRecord unsettled, int ripeSeconds);
+    }
+
     private final LocalReplica local;
+    private final TransactionSweep transactions;
     private final NodeContext node;
     private final LifecycleConfig config;
     private final int ownCluster;
@@ -79,7 +87,9 @@ public final class Collector {
             Links links,
             BackgroundThrottle throttle,
             ScanRates rates,
-            OwnNode own) {
+            OwnNode own,
+            TransactionSweep transactions) {
+        this.transactions = transactions;
         this.local = local;
         this.node = local.node();
         this.config = local.lifetimes().config();
@@ -165,7 +175,7 @@ public final class Collector {
         }
         int ripeSeconds =
                 (int) Math.max(0, local.nowSeconds() - config.ripening().toSeconds());
-        DueWalk walk = new DueWalk(local, vouching, folding, pace, walks.next(scope(), ripeSeconds));
+        DueWalk walk = new DueWalk(local, vouching, folding, transactions, pace, walks.next(scope(), ripeSeconds));
         walk.gather(portion -> {
             if (portion.isEmpty()) {
                 walked(walk, new TreeSet<>(), walk.hasWorkAhead());

@@ -37,6 +37,7 @@ final class DueWalk {
     private final Lifetimes lifetimes;
     private final Vouching vouching;
     private final Folding folding;
+    private final Collector.TransactionSweep transactions;
     private final CollectionPace pace;
     private final WalkPlan plan;
     private final HomeKeys home;
@@ -58,7 +59,14 @@ final class DueWalk {
     private int oldestRefusedSeconds = DueTable.NEVER;
     private long bytesForLinks;
 
-    DueWalk(LocalReplica local, Vouching vouching, Folding folding, CollectionPace pace, WalkPlan plan) {
+    DueWalk(
+            LocalReplica local,
+            Vouching vouching,
+            Folding folding,
+            Collector.TransactionSweep transactions,
+            CollectionPace pace,
+            WalkPlan plan) {
+        this.transactions = transactions;
         this.local = local;
         this.node = local.node();
         this.lifetimes = local.lifetimes();
@@ -183,6 +191,9 @@ final class DueWalk {
         StoredRecord record = lookup instanceof Lookup.Found found ? found.record() : null;
         if (record != null && lifetimes.isForgettable(record.key(), record.object())) {
             forget(reminder, record);
+        } else if (record != null && lifetimes.isUnsettled(record) && transactions.sweeps(record, plan.ripeSeconds())) {
+            // Any owner does that, also while a member is down.
+            leaveOpen(reminder);
         } else if (record != null
                 && lifetimes.endSeconds(record.object()) < plan.ripeSeconds()
                 && !isForgottenLater(record)

@@ -76,6 +76,16 @@ public record LifecycleConfig(
                 most);
     }
 
+    /** A transaction begins only so close to its start time: five minutes by default (transactions.md M9). */
+    public Duration transactionWindow() {
+        return ripening.dividedBy(2);
+    }
+
+    /** From the start of a transaction to the expiry of its record. Clocks would have to differ by two windows to let a request run twice. */
+    public Duration transactionRecordLife() {
+        return transactionWindow().multipliedBy(3);
+    }
+
     /** For how long a run gathers keys: six minutes by default. A run that needs all of it works for much longer than it waits for the floor. */
     public Duration longestWalk() {
         return floorDelay.multipliedBy(3);

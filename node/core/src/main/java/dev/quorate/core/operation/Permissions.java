@@ -18,6 +18,11 @@ public final class Permissions {
         return user.mayWrite(write.bucket(), write.key());
     }
 
+    /** A key that is only checked or read needs the right to read. */
+    public static boolean allow(User user, ClientTransaction.Action action) {
+        return action.write() == null ? user.mayRead(action.bucket(), action.key()) : allow(user, action.write());
+    }
+
     /** A scan that goes beyond the user's rights is refused, not filtered: a backup must not lack keys unnoticed. */
     public static boolean allow(User user, ClientScan scan) {
         String bucket = scan.bucket();

@@ -6,6 +6,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.Compared.LeafHash;
@@ -164,6 +165,18 @@ public sealed interface PeerReply {
 
     /** To {@link PeerRequest.ForwardWrite}. */
     record ForwardedWrite(Result<WriteAnswer> result) implements PeerReply {}
+
+    /** To {@link PeerRequest.TakeStep}. */
+    record StepTaken(Result<TransactionStep.StepAnswer> result) implements PeerReply {
+        @Override
+        public long valueBytes() {
+            return result.match(
+                    answer -> answer instanceof TransactionStep.Locked locked && locked.read() != null
+                            ? bytesOf(locked.read().object())
+                            : 0L,
+                    failure -> 0L);
+        }
+    }
 
     /** To {@link PeerRequest.AskLoad}, in the server's encoding. */
     record LoadReported(Bytes load) implements PeerReply {}

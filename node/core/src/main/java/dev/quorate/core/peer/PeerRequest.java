@@ -5,6 +5,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.Compared.LeafHash;
@@ -291,6 +292,16 @@ public sealed interface PeerRequest {
         @Override
         public Key key() {
             return command.key();
+        }
+    }
+
+    /** As an owner of the register, coordinate this step of a transaction. */
+    record TakeStep(Key key, TransactionStep step, long rowEpoch) implements Keyed {
+        @Override
+        public long valueBytes() {
+            return step instanceof TransactionStep.Lock lock && lock.write() != null
+                    ? lock.write().value().length()
+                    : 0;
         }
     }
 

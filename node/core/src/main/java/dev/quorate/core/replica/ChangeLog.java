@@ -167,7 +167,9 @@ public final class ChangeLog {
         }
         RegisterState before = RegisterState.of(held == null ? null : held.object());
         RegisterState after = RegisterState.of(record.object());
-        return before.version() != after.version() || before.expiryMillis() != after.expiryMillis();
+        // A locked value does not expire, so its entry for that may have been dropped meanwhile.
+        boolean expiresAgain = before.intent() != null && after.intent() == null && after.expires();
+        return before.version() != after.version() || before.expiryMillis() != after.expiryMillis() || expiresAgain;
     }
 
     /** Logs a record that stays as it is, and commits the batch. Call it inside an update of the key. */

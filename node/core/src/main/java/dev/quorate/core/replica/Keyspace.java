@@ -10,9 +10,11 @@ import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.storage.OrderTable;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +35,7 @@ public final class Keyspace {
     private final Bytes hashSeed;
     private final KeyHasher hasher;
     private BucketCatalog catalog = BucketCatalog.NONE;
+    private boolean holdsTransactions;
     // An operation asks several times, and the next one is mostly for the same bucket.
     private @Nullable Bucket lastFound;
     private SortedMap<Integer, Long> digests = Collections.emptySortedMap();
@@ -45,7 +48,7 @@ public final class Keyspace {
         this.hasher = new KeyHasher(hashSeed);
         follow(ring.state());
         ring.onChange((before, now) -> {
-            if (!before.buckets().equals(now.buckets())) {
+            if (!before.buckets().equals(now.buckets()) || TransactionBuckets.differ(before, now)) {
                 follow(now);
             }
         });
@@ -73,6 +76,12 @@ public final class Keyspace {
             }
         }
         digests = Collections.unmodifiableSortedMap(digestById);
+        // These have no name by which a client could reach them.
+        for (Bucket bucket : TransactionBuckets.of(ring)) {
+            byId.put(bucket.id(), bucket);
+            separators.put(bucket.id(), Bytes.EMPTY);
+        }
+        holdsTransactions = ring.allows(Feature.TRANSACTIONS);
     }
 
     /** A digest of all that gives the stored bytes of a bucket their meaning. Its id, N, R and W are not part of it. */
@@ -105,6 +114,10 @@ public final class Keyspace {
     public ChangeFeed feedOf(int bucketId) {
         Bucket bucket = lastFound != null && lastFound.id() == bucketId ? lastFound : byId.get(bucketId);
         return bucket == null ? ChangeFeed.OFF : bucket.feed();
+    }
+
+    public boolean isTransactionRecord(Key key) {
+        return holdsTransactions && TransactionBuckets.isReserved(key.bucketId());
     }
 
     public boolean isDropped(Key key) {
@@ -174,7 +187,7 @@ public final class Keyspace {
                 : separators.getOrDefault(key.bucketId(), isDropped(key) ? Bytes.EMPTY : null);
     }
 
-    /** Ascending by name. */
+    /** Those of the users, ascending by name. */
     public List<Bucket> buckets() {
         return List.copyOf(byName.values());
     }
@@ -191,7 +204,7 @@ public final class Keyspace {
     /** The smallest R or W of all buckets, before and after the growth. */
     int smallestQuorum(Growth growth) {
         int smallest = Integer.MAX_VALUE;
-        for (Bucket bucket : growth.isUnderWay() ? growth.withBothQuorums(buckets()) : byId.values()) {
+        for (Bucket bucket : growth.isUnderWay() ? growth.withBothQuorums(buckets()) : byName.values()) {
             smallest = Math.min(smallest, Math.min(bucket.r(), bucket.w()));
         }
         return smallest;

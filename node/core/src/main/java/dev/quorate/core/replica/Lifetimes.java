@@ -286,9 +286,10 @@ public final class Lifetimes {
                                 config.unfoldedShares());
     }
 
-    /** When the record ends; in a bucket with a longest life, when its past does too. Not before now: a tombstone ends when it is stored. A counter that needs folding is due at once. */
+    /** When the record ends; in a bucket with a longest life, when its past does too. Not before now: a tombstone ends when it is stored. A counter that needs folding is due at once, and so is
+     * what a transaction has yet to settle. */
     public int dueSeconds(StoredRecord record) {
-        if (wantedCut(record) != 0) {
+        if (wantedCut(record) != 0 || isUnsettled(record)) {
             return nowSeconds();
         }
         int end = endSeconds(record.object());
@@ -298,6 +299,13 @@ public final class Lifetimes {
         long due = keptUntilSeconds(record);
         // An unconfirmed clock could put the reminder off for years.
         return (int) Math.min(Math.max(due, node.time().isAgreed() ? nowSeconds() : 1), DueTable.NEVER - 1);
+    }
+
+    /** Whether it is a locked key, or the record of a commit that is not finished. Neither ends by itself (transactions.md M7). */
+    public boolean isUnsettled(StoredRecord record) {
+        return keyspace.isTransactionRecord(record.key())
+                ? record.object().endSeconds() == Sibling.NO_EXPIRY
+                : RegisterState.isLocked(record.object());
     }
 
     /** The end of a record, or the later second until which its bucket's longest life and change feed need it. */

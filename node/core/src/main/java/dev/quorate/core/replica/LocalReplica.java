@@ -68,6 +68,7 @@ public final class LocalReplica {
     private final HybridClockMark clockMark;
     private final ChangeLog changes;
     private final OrderRepair orderRepair;
+    private final SnapshotHold snapshotHold;
     private long slowNanos = Long.MAX_VALUE;
 
     /** @param recovers false if no anti-entropy runs: then an empty disk is trusted */
@@ -120,6 +121,8 @@ public final class LocalReplica {
         this.loneWrites = new LoneWrites(this);
         this.orderRepair = new OrderRepair(this);
         records.consult(lost);
+        this.snapshotHold = new SnapshotHold(node, keyspace);
+        records.beforeEachPut(snapshotHold::stored);
     }
 
     /** Reads what a former process has stored, and rebuilds the tables that storage has lost. */
@@ -281,6 +284,10 @@ public final class LocalReplica {
 
     public OrderRepair orderRepair() {
         return orderRepair;
+    }
+
+    public SnapshotHold snapshotHold() {
+        return snapshotHold;
     }
 
     public LinkMarks marks() {

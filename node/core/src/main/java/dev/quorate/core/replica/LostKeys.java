@@ -9,6 +9,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.HashSpans;
@@ -173,7 +174,12 @@ public final class LostKeys implements SoleCopies {
                 .count();
         return new LossReport(
                 slots,
-                slots == 0 ? List.of() : affectedBuckets().map(Bucket::name).toList(),
+                slots == 0
+                        ? List.of()
+                        : affectedBuckets()
+                                .filter(bucket -> !TransactionBuckets.isReserved(bucket.id()))
+                                .map(Bucket::name)
+                                .toList(),
                 records.size());
     }
 
@@ -221,8 +227,12 @@ public final class LostKeys implements SoleCopies {
         return node.table().owners(slot).get(0).equals(node.self());
     }
 
+    /** A lost record of a transaction must not count as absent either, or its locks would be dropped. */
     private Stream<Bucket> soleBuckets() {
-        return local.keyspace().buckets().stream().filter(bucket -> bucket.n() == 1);
+        return Stream.concat(
+                        local.keyspace().buckets().stream(),
+                        TransactionBuckets.inUse(node.ring().state()).stream())
+                .filter(bucket -> bucket.n() == 1);
     }
 
     private Stream<Bucket> affectedBuckets() {

@@ -208,6 +208,8 @@ public final class ReplicaSide {
                 noOps.increment();
                 // The record that it was compared with may not be durable yet (rules.md A4).
                 acknowledge(request, hash, merged.object(), local.records().barrier(hash), answer);
+            } else if (local.snapshotHold().refuses(key)) {
+                answer.accept(PeerReply.Refused.OVERLOADED);
             } else if (!local.fits(merged)) {
                 tooLarge.increment();
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));

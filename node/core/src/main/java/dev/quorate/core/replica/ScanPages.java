@@ -197,9 +197,11 @@ public final class ScanPages {
         return new PeerReply.PageScanned(records, last == null ? request.last() : KeyHash.fromBytes(last));
     }
 
-    private static boolean matches(PeerRequest.ScanPage request, Key key) {
+    private boolean matches(PeerRequest.ScanPage request, Key key) {
         int length = request.prefix().length();
-        return (request.bucketId() == 0 || request.bucketId() == key.bucketId())
+        return (request.bucketId() == 0
+                        ? !local.keyspace().isTransactionRecord(key)
+                        : request.bucketId() == key.bucketId())
                 && key.bytes().length() >= length
                 && Arrays.equals(
                         key.bytes().unsafeArray(), 0, length, request.prefix().unsafeArray(), 0, length);

@@ -60,13 +60,15 @@ public enum Feature {
     /** The cluster replaces members that stay down, members can be vacant, and nodes announce whether they recover or fill up. */
     VACANCIES(9),
     /** The ring notes the buckets that have always been local, whose collection then asks no linked cluster. */
-    ALWAYS_LOCAL(10);
+    ALWAYS_LOCAL(10),
+    /** Linearizable keys can hold the intents of transactions, whose records lie in {@link TransactionBuckets}. */
+    TRANSACTIONS(11);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 10;
+    public static final int LATEST_LEVEL = 11;
 
     private final int level;
 

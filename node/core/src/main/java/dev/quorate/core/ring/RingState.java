@@ -100,6 +100,11 @@ public final class RingState {
                 allows(Feature.ALWAYS_LOCAL) || buckets.alwaysLocal().isEmpty(),
                 "a ring of level %d notes buckets as always local",
                 level);
+        Check.argument(
+                !allows(Feature.TRANSACTIONS)
+                        || TransactionBuckets.takenIn(buckets).isEmpty(),
+                "a bucket has an id that level %d reserves for transactions",
+                level);
         for (Bucket bucket : buckets.buckets()) {
             Check.argument(
                     bucket.type() == BucketType.SIBLINGS || allows(Feature.BUCKET_TYPES),

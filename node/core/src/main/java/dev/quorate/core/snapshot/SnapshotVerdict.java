@@ -4,6 +4,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.TransactionBuckets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -57,7 +58,9 @@ public record SnapshotVerdict(
                 .filter(part -> part.recovering().stream().anyMatch(slot -> isOwned(ring, part.node(), slot)))
                 .map(PartReport::node)
                 .toList();
-        List<PartQuorum> quorums = quorums(ring, ring.buckets().or(configured).buckets(), parts);
+        List<Bucket> buckets = new ArrayList<>(ring.buckets().or(configured).buckets());
+        buckets.addAll(TransactionBuckets.withOwnQuorums(ring));
+        List<PartQuorum> quorums = quorums(ring, buckets, parts);
         boolean enough = quorums.stream().allMatch(quorum -> quorum.isMetBy(parts.keySet()));
         return new SnapshotVerdict(
                 enough ? SnapshotFinding.SOUND : SnapshotFinding.TOO_FEW_PARTS, missing, recovering, quorums);

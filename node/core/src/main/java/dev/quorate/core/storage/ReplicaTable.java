@@ -66,6 +66,7 @@ public final class ReplicaTable {
     private @Nullable Journal journal;
     private SoleCopies soleCopies = SoleCopies.NONE;
     private Runnable afterRead = () -> {};
+    private Consumer<Key> beforePut = key -> {};
 
     public ReplicaTable(
             Storage storage,
@@ -94,6 +95,10 @@ public final class ReplicaTable {
     /** The listener is called when storage has been asked for a record, which may have held the loop up. */
     public void afterEachRead(Runnable listener) {
         afterRead = listener;
+    }
+
+    public void beforeEachPut(Consumer<Key> listener) {
+        beforePut = listener;
     }
 
     /** The index of hints. Changes only by {@link #commit} and {@link #remove}. */
@@ -300,6 +305,7 @@ public final class ReplicaTable {
     }
 
     private void put(WriteBatch batch, KeyHash hash, StoredRecord record) {
+        beforePut.accept(record.key());
         emptyLeaves.stored(hash);
         batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
     }

@@ -8,6 +8,7 @@ import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.topology.Change.Step;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -64,6 +65,10 @@ final class BucketChanges {
             if (keepsId && catalog.wasUsed(asked.id())) {
                 return refused("id " + asked.id() + " belongs to another bucket, or to a dropped one; "
                         + catalog.nextId() + " is free");
+            }
+            if (keepsId && TransactionBuckets.isReserved(asked.id())) {
+                return refused("id " + asked.id() + " is reserved for the records of transactions; " + catalog.nextId()
+                        + " is free");
             }
             if (asked.n() > ring.table().width()) {
                 return refused("n must be at most the ring's " + ring.table().width() + " replicas, not " + asked.n());

@@ -14,11 +14,13 @@ import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.ring.StagedReplicas;
+import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.topology.Change.Step;
 import dev.quorate.core.topology.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -171,6 +173,15 @@ final class Changes {
         return ring -> {
             if (ring.level() >= Feature.LATEST_LEVEL) {
                 return Step.Done.INSTANCE;
+            }
+            OptionalInt reserved = TransactionBuckets.takenIn(ring.buckets().or(configured));
+            if (reserved.isPresent()) {
+                return new Step.Not(
+                        Rejection.of(Reason.BUCKET_REFUSED)
+                                .with(
+                                        "because",
+                                        "the next level reserves the bucket id " + reserved.getAsInt()
+                                                + ", which this cluster has used; stay at this level, or copy the buckets to a new cluster"));
             }
             List<NodeId> unreachable = new ArrayList<>();
             List<NodeId> older = new ArrayList<>();

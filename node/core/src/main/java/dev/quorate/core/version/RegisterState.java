@@ -11,11 +11,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>u8 kind | varint version | u64 writer | varint ballots { varint distance from the one before } | varint length, value</pre>
  *
+ * <p>With an {@link Intent}, the kind is 3 higher, and the expiry and the intent follow. The sibling then has no expiry, so nothing ends or collects a
+ * locked key (transactions.md M3).
+ *
  * @param kind a value, compressed or not, or a tombstone
  * @param expiryMillis in Unix time; {@link ExpiryTimes#NEVER} for none. It means nothing in a tombstone
  * @param version of the last put, delete or increment
  * @param writer a hash of that write's request id; {@link #NO_WRITER} if it had none
  * @param lineage ascending: of each of the last terms that changed the state, the last ballot that did (consensus.md P8)
+ * @param intent null unless a transaction has locked the key
  */
 public record RegisterState(
         Sibling.Content kind,
@@ -24,7 +28,8 @@ public record RegisterState(
         long hybridTime,
         long version,
         long writer,
-        List<Long> lineage) {
+        List<Long> lineage,
+        @Nullable Intent intent) {
     public static final int LINEAGE_LENGTH = 8;
     public static final long NO_WRITER = 0;
 
@@ -40,11 +45,33 @@ public record RegisterState(
     /** Its sequence numbers are versions. It occurs in answers and contexts, and in no record. */
     private static final Actor VERSIONS = new Actor(0, Integer.MAX_VALUE, 0x13);
 
-    private static final List<Sibling.Content> KINDS =
+    static final List<Sibling.Content> KINDS =
             List.of(Sibling.Content.VALUE, Sibling.Content.TOMBSTONE, Sibling.Content.COMPRESSED);
 
     public RegisterState {
         expiryMillis = kind == Sibling.Content.TOMBSTONE ? DELETED_MILLIS : expiryMillis;
+    }
+
+    /** Without an intent. */
+    public RegisterState(
+            Sibling.Content kind,
+            Bytes value,
+            long expiryMillis,
+            long hybridTime,
+            long version,
+            long writer,
+            List<Long> lineage) {
+        this(kind, value, expiryMillis, hybridTime, version, writer, lineage, null);
+    }
+
+    /** Whether the object is the record of a locked key. It decodes no state. */
+    public static boolean isLocked(VersionedObject object) {
+        for (Sibling sibling : object.siblingArray()) {
+            if (sibling.kind() == Sibling.Content.REGISTER) {
+                return !sibling.value().isEmpty() && sibling.value().at(0) >= KINDS.size();
+            }
+        }
+        return false;
     }
 
     /** The accepted state of a record. @throws MalformedException unless {@link #acceptedAt} has written it */
@@ -63,7 +90,8 @@ public record RegisterState(
 
     private static RegisterState decode(Sibling sibling) {
         StrictReader reader = new StrictReader(sibling.value());
-        Sibling.Content kind = KINDS.get((int) reader.varintBetween(0, KINDS.size() - 1L, "kind of a state"));
+        int form = (int) reader.varintBetween(0, 2L * KINDS.size() - 1, "kind of a state");
+        Sibling.Content kind = KINDS.get(form % KINDS.size());
         boolean deleted = kind == Sibling.Content.TOMBSTONE;
         long version = reader.varintBetween(deleted ? 0 : 1, Long.MAX_VALUE, "version");
         long writer = reader.fixed64();
@@ -74,13 +102,16 @@ public record RegisterState(
             lineage.add(ballot);
         }
         Bytes value = reader.part((int) reader.varintBetween(0, deleted ? 0 : Integer.MAX_VALUE, "length of a value"));
+        boolean locked = form >= KINDS.size();
+        long expiryMillis = locked ? reader.varintBetween(0, Long.MAX_VALUE, "expiry") : sibling.expiryMillis();
+        Intent intent = locked ? Intent.read(reader) : null;
         reader.end();
-        return new RegisterState(kind, value, sibling.expiryMillis(), sibling.hybridTime(), version, writer, lineage);
+        return new RegisterState(kind, value, expiryMillis, sibling.hybridTime(), version, writer, lineage, intent);
     }
 
     private Bytes encode() {
         ByteWriter out = new ByteWriter(32 + 9 * lineage.size() + value.length());
-        out.varint(KINDS.indexOf(kind));
+        out.varint(KINDS.indexOf(kind) + (intent == null ? 0L : KINDS.size()));
         out.varint(version);
         out.fixed64(writer);
         out.varint(lineage.size());
@@ -90,13 +121,20 @@ public record RegisterState(
             before = ballot;
         }
         out.sized(value);
+        if (intent != null) {
+            out.varint(expiryMillis);
+            intent.writeTo(out);
+        }
         return out.bytes();
     }
 
     /** The object of an accept. It includes the promise, so that an owner that missed the prepare gets the same record as the others. */
     public VersionedObject acceptedAt(long ballot) {
         VersionedObject promise = Ballots.promise(Ballots.termOf(ballot));
-        Sibling accepted = sibling(new Dot(Ballots.ACCEPTED, ballot), Sibling.Content.REGISTER, encode());
+        Dot dot = new Dot(Ballots.ACCEPTED, ballot);
+        Sibling accepted = intent == null
+                ? sibling(dot, Sibling.Content.REGISTER, encode())
+                : new Sibling(dot, hybridTime, Sibling.Content.REGISTER, encode());
         return new VersionedObject(
                 promise.context().withInterval(Ballots.ACCEPTED, 1, ballot, 0),
                 new Sibling[] {promise.siblingArray()[0], accepted});
@@ -142,14 +180,26 @@ public record RegisterState(
     }
 
     public RegisterState withExpiry(long unixMillis) {
-        return new RegisterState(kind, value, unixMillis, hybridTime, version, writer, lineage);
+        return new RegisterState(kind, value, unixMillis, hybridTime, version, writer, lineage, intent);
+    }
+
+    /** @param other null unlocks the key */
+    public RegisterState with(@Nullable Intent other) {
+        return new RegisterState(kind, value, expiryMillis, hybridTime, version, writer, lineage, other);
     }
 
     /** An accepted sibling with an empty value, for scans of keys. */
     public static Sibling withoutValue(Sibling accepted) {
         RegisterState state = decode(accepted);
         RegisterState bare = new RegisterState(
-                state.kind, Bytes.EMPTY, state.expiryMillis, state.hybridTime, state.version, NO_WRITER, List.of());
+                state.kind,
+                Bytes.EMPTY,
+                state.expiryMillis,
+                state.hybridTime,
+                state.version,
+                NO_WRITER,
+                List.of(),
+                state.intent == null ? null : state.intent.with(null));
         return accepted.withValue(Sibling.Content.REGISTER, bare.encode());
     }
 
@@ -172,7 +222,7 @@ public record RegisterState(
             longer.remove(0);
         }
         longer.add(ballot);
-        return new RegisterState(kind, value, expiryMillis, hybridTime, version, writer, longer);
+        return new RegisterState(kind, value, expiryMillis, hybridTime, version, writer, longer, intent);
     }
 
     /** The state as answers carry it: an ordinary value whose dot and context hold the version. Null without a value. */

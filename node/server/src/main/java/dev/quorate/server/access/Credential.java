@@ -4,6 +4,7 @@ import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.ring.Right;
@@ -99,6 +100,19 @@ public final class Credential {
     public @Nullable Denial objectionTo(ClientWrite write) {
         User known = user();
         return known != null && Permissions.allow(known, write) ? null : denial("write to", true, write.bucket());
+    }
+
+    public @Nullable Denial objectionTo(ClientTransaction transaction) {
+        User known = user();
+        for (int index = 0; index < transaction.actions().size(); index++) {
+            ClientTransaction.Action action = transaction.actions().get(index);
+            if (known == null || !Permissions.allow(known, action)) {
+                boolean writes = action.write() != null;
+                return denial(writes ? "write to" : "read", writes, action.bucket())
+                        .inAction(index);
+            }
+        }
+        return known == null ? access.counted(ifUnknown) : null;
     }
 
     public @Nullable Denial objectionTo(ClientScan scan) {

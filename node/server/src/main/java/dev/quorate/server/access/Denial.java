@@ -1,7 +1,9 @@
 package dev.quorate.server.access;
 
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.ring.Right;
 import dev.quorate.core.ring.User;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -79,5 +81,12 @@ public record Denial(String user, String words, Map<String, String> details) {
                 : name + " may not " + action + ". Nothing was done. An admin can allow it: kvctl user set " + name
                         + " " + option;
         return new Denial(name, words, Map.of("user", name, "right", right));
+    }
+
+    /** For one action of a transaction. */
+    Denial inAction(int index) {
+        Map<String, String> more = new LinkedHashMap<>(details);
+        more.put(ClientTransaction.ACTION, Integer.toString(index));
+        return new Denial(user, "Action " + index + ": " + words, more);
     }
 }

@@ -47,7 +47,9 @@ public final class MethodRights {
                 "Pipeline",
                 "Scan",
                 "Query",
-                "Changes");
+                "Changes",
+                "TransactWrite",
+                "TransactGet");
         put("quorate.kv.v1.TopologyService", Need.ANY_RIGHT, "GetTopology");
 
         admin("AutoscaleService", Need.ADMIN, "GetAutoscale");
@@ -74,6 +76,7 @@ public final class MethodRights {
         admin("RescueService", Need.AUDITED, "ApplyRescuedWrites", "DiscardRescuedWrites");
         admin("SecurityService", Need.ADMIN, "GetSecurity");
         admin("SecurityService", Need.AUDITED, "SecureCluster");
+        admin("SnapshotService", Need.AUDITED, "HoldSnapshot");
         admin("SnapshotService", Need.ADMIN, "AwaitSnapshot", "ListSnapshots");
         admin("SnapshotService", Need.AUDITED, "BeginSnapshot", "FinishSnapshot", "RemoveSnapshot");
         admin("SnapshotStoreService", Need.ADMIN, "RenewStore", "AwaitStoreJob");

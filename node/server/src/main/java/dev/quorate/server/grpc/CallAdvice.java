@@ -18,7 +18,8 @@ public record CallAdvice(Effect effect, @Nullable BucketType type) {
         FIXED_READ,
         REPLACE,
         INCREMENT,
-        CHANGE_SET
+        CHANGE_SET,
+        TRANSACTION
     }
 
     static final CallAdvice GENERAL = new CallAdvice(Effect.UNKNOWN, null);
@@ -42,7 +43,7 @@ public record CallAdvice(Effect effect, @Nullable BucketType type) {
             case UNKNOWN, REPLACE ->
                 "A write may have been applied: read the key, or repeat the write " + sameWrite + ".";
             case INCREMENT -> "A write may have been applied: " + afterUnknownOutcome() + ", or " + sameWrite + ".";
-            case CHANGE_SET -> "A write may have been applied: " + afterUnknownOutcome() + ".";
+            case CHANGE_SET, TRANSACTION -> "A write may have been applied: " + afterUnknownOutcome() + ".";
         };
     }
 
@@ -53,6 +54,8 @@ public record CallAdvice(Effect effect, @Nullable BucketType type) {
             case UNKNOWN, REPLACE -> "read the key before you write again";
             case INCREMENT -> "repeat the increment only if it may count twice";
             case CHANGE_SET -> "repeat the change, which is safe in a set";
+            case TRANSACTION ->
+                "repeat the transaction with the same request_id within five minutes of its start, or read its keys";
         };
     }
 

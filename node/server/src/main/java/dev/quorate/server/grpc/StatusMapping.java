@@ -7,6 +7,7 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Rejection;
@@ -50,7 +51,18 @@ public final class StatusMapping {
     }
 
     public static Status of(Failure failure, CallAdvice advice) {
-        return status(form(failure, advice), failure.kind().name(), failure.details());
+        Form form = form(failure, advice);
+        String action = failure.details().get(ClientTransaction.ACTION);
+        return status(
+                action == null
+                        ? form
+                        : new Form(
+                                form.code(),
+                                form.retryMillis(),
+                                form.field(),
+                                "Action " + action + ": " + form.message()),
+                failure.kind().name(),
+                failure.details());
     }
 
     public static StatusRuntimeException exception(Failure failure) {
@@ -637,10 +649,13 @@ public final class StatusMapping {
     private static String failedComparison(Details d) {
         String version = d.or("version", "0");
         String state = version.equals("0") ? "is absent" : "has version " + version;
-        return d.or("condition", "").equals("if_absent")
-                ? "if_absent was set, and the key " + state + ". Nothing was written."
-                : "The key has changed since the context was read, and now " + state
-                        + ". Nothing was written: read the key again.";
+        String condition = d.or("condition", "");
+        return switch (condition) {
+            case "if_absent", "if_present" -> condition + " was set, and the key " + state + ". Nothing was written.";
+            default ->
+                "The key has changed since " + (condition.equals("if_version") ? "that version" : "the context")
+                        + " was read, and now " + state + ". Nothing was written: read the key again.";
+        };
     }
 
     private static Form unavailable(int retryMillis, String message) {

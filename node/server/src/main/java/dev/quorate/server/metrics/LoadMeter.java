@@ -13,9 +13,10 @@ public final class LoadMeter {
     private static final int READINGS = 5;
 
     /** @param p99Nanos 0 without operations */
-    public record Rates(double gets, double writes, double errors, long p99Nanos) {}
+    public record Rates(double gets, double writes, double transactions, double errors, long p99Nanos) {}
 
-    private record MeterReading(long atNanos, LoopHistogram gets, LoopHistogram writes, long errors) {}
+    private record MeterReading(
+            long atNanos, LoopHistogram gets, LoopHistogram writes, long transactions, long errors) {}
 
     private final NodeMetrics metrics;
     private final EventLoop loop;
@@ -57,6 +58,7 @@ public final class LoadMeter {
                 clock.nanos(),
                 metrics.durations("client_get_nanos"),
                 metrics.durations("client_write_nanos"),
+                metrics.durations("client_transaction_nanos").count(),
                 metrics.value("client_failures_total") + metrics.value("client_calls_refused_total"));
     }
 
@@ -70,6 +72,7 @@ public final class LoadMeter {
         return new Rates(
                 gets.count() / seconds,
                 writes.count() / seconds,
+                (now.transactions - then.transactions) / seconds,
                 (now.errors - then.errors) / seconds,
                 gets.plus(writes, 1).quantile(0.99));
     }

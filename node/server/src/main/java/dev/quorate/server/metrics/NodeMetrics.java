@@ -77,7 +77,8 @@ public final class NodeMetrics {
             metrics.snapshot().forEach(value -> values.put(value.name(), value));
         }
         long operations = metrics.durations("client_get_nanos").count()
-                + metrics.durations("client_write_nanos").count();
+                + metrics.durations("client_write_nanos").count()
+                + metrics.durations("client_transaction_nanos").count();
         return new LoopReading(values, meters.get(loop).percent(), operations);
     }
 

@@ -41,9 +41,9 @@ class LoadMeterTest {
             time.pass(SECOND);
         }
         // The 99th percentile is in the middle of the bucket from 5 to 10 ms.
-        assertThat(meter.rates()).isEqualTo(new LoadMeter.Rates(98, 2, 7, 7_500_000));
+        assertThat(meter.rates()).isEqualTo(new LoadMeter.Rates(98, 2, 0, 7, 7_500_000));
         time.pass(Duration.ofSeconds(5));
-        assertThat(meter.rates()).isEqualTo(new LoadMeter.Rates(0, 0, 0, 0));
+        assertThat(meter.rates()).isEqualTo(new LoadMeter.Rates(0, 0, 0, 0, 0));
     }
 
     @Test

@@ -71,6 +71,9 @@ final class LevelWitness {
         if (request instanceof PeerRequest.QueryPage && !ring.latest().allows(Feature.GROUPS)) {
             violated(message.from() + " sent " + request + " below the level of groups");
         }
+        if (request instanceof PeerRequest.TakeStep && !ring.latest().allows(Feature.TRANSACTIONS)) {
+            violated(message.from() + " sent " + request + " below the level of transactions");
+        }
         if (localQuorum && !ring.latest().allows(Feature.LOCAL_QUORUM)) {
             violated(message.from() + " forwarded a local quorum at level "
                     + ring.latest().level());

@@ -45,12 +45,16 @@ public final class RegisterPlans {
 
     public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "linearizable", 0);
-        Plan plan = switch (Math.floorMod(seed, 7)) {
+        return withClients(faults(seed, mostLoops, random), random.between(60, 140), random);
+    }
+
+    /** The clusters and their faults, without clients of a linearizable bucket. */
+    static Plan faults(long seed, int mostLoops, SimRandom random) {
+        return switch (Math.floorMod(seed, 7)) {
             case 0 -> withCollectionAndLinks(seed, mostLoops);
             case 1 -> whileGrowing(seed, mostLoops);
             default -> withAllFaults(seed, mostLoops, random);
         };
-        return withClients(plan, random.between(60, 140), random);
     }
 
     /** Adds a few clients of a linearizable bucket to another plan, unless its disks lose votes. */

@@ -6,6 +6,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientChanges.ChangesAnswer;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
@@ -13,6 +14,7 @@ import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import java.time.Duration;
@@ -113,7 +115,17 @@ final class FeedConsumer {
                         ? put.with(new Mutation.SetUpdate(List.of(Bytes.utf8(name)), List.of()))
                         : put;
         List<String> underThisCursor = acknowledged;
-        stage.calls().write(cluster, write, answer -> underThisCursor.add(key));
+        if (bucket.type() == BucketType.LINEARIZABLE
+                && cluster.ring().latest().allows(Feature.TRANSACTIONS)
+                && name.hashCode() % 2 == 0) {
+            var action =
+                    new ClientTransaction.Action(bucket.name(), write.key(), ClientTransaction.Condition.NONE, write);
+            ClientTransaction transaction = new ClientTransaction(List.of(action), false, "", Bytes.EMPTY, 0);
+            stage.calls()
+                    .call(cluster, router -> router.transact(transaction, TIMEOUT), answer -> underThisCursor.add(key));
+        } else {
+            stage.calls().write(cluster, write, answer -> underThisCursor.add(key));
+        }
     }
 
     private boolean sums() {

@@ -1,5 +1,6 @@
 package dev.quorate.simulation.workload;
 
+import dev.quorate.core.NodeCore;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.snapshot.PartQuorum;
@@ -11,9 +12,16 @@ import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimPart;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimRandom;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +33,8 @@ final class SnapshotOperator {
     private static final long PATIENCE_NANOS = 1_500 * MILLI;
 
     private static final double LOST_CALLS = 0.05;
+    private static final long FIRST_HOLD_NANOS = 1_000 * MILLI;
+    private static final long MAX_HOLD_NANOS = 30_000 * MILLI;
 
     /** @param parts those whose nodes have finished them */
     record SoundSnapshot(SnapshotTimes times, List<SimPart> parts, List<PartQuorum> quorums) {
@@ -39,6 +49,7 @@ final class SnapshotOperator {
     private final SimRandom random;
     private final List<SoundSnapshot> sound = new ArrayList<>();
     private int wanted;
+    private int attempts;
 
     SnapshotOperator(Stage stage) {
         this.stage = stage;
@@ -49,7 +60,8 @@ final class SnapshotOperator {
     /** Repeats its attempts, each faster than the one before, until one is sound. */
     void schedule(SnapshotWorkload.PlannedSnapshot planned) {
         wanted++;
-        stage.calls().later(planned.atNanos(), () -> new SnapshotAttempt(planned.spreadNanos()).begin());
+        stage.calls()
+                .later(planned.atNanos(), () -> new SnapshotAttempt(planned.spreadNanos(), FIRST_HOLD_NANOS).hold());
     }
 
     /** A healed cluster must let all of them succeed. */
@@ -66,12 +78,61 @@ final class SnapshotOperator {
         private long copiedNanos;
         private int awaited = cluster.machineCount();
         private boolean over;
+        private final String id = "attempt" + ++attempts;
+        private final long holdNanos;
+        private List<SimProcess> holding = List.of();
 
-        SnapshotAttempt(long spreadNanos) {
+        SnapshotAttempt(long spreadNanos, long holdNanos) {
             this.spreadNanos = spreadNanos;
+            this.holdNanos = holdNanos;
         }
 
-        void begin() {
+        /** No part is cut before all nodes hold their transactions (transactions.md M12). */
+        void hold() {
+            List<SimProcess> running = IntStream.rangeClosed(1, cluster.machineCount())
+                    .mapToObj(cluster::process)
+                    .filter(Objects::nonNull)
+                    .toList();
+            askAll(
+                    running,
+                    core -> core.holdTransactions(id, Duration.ofNanos(holdNanos))
+                            .thenApply(held -> true),
+                    held -> {
+                        holding = held;
+                        begin();
+                    });
+        }
+
+        /** {@code then} gets those that have answered with true in time. */
+        private void askAll(
+                List<SimProcess> processes,
+                Function<NodeCore, CompletionStage<Boolean>> question,
+                Consumer<List<SimProcess>> then) {
+            List<SimProcess> agreeing = new ArrayList<>();
+            List<SimProcess> silent = new ArrayList<>(processes);
+            ArrayDeque<Consumer<List<SimProcess>>> once = new ArrayDeque<>(List.of(then));
+            Runnable end =
+                    () -> Optional.ofNullable(once.poll()).ifPresent(first -> first.accept(List.copyOf(agreeing)));
+            stage.calls().later(PATIENCE_NANOS / 3, end);
+            for (SimProcess process : processes) {
+                stage.calls()
+                        .later(
+                                random.betweenByMagnitude(MILLI / 100, 50 * MILLI),
+                                () -> process.loop()
+                                        .run(() -> Watched.whenComplete(
+                                                question.apply(process.core()), process.loop(), (agrees, failure) -> {
+                                                    if (Boolean.TRUE.equals(agrees)) {
+                                                        agreeing.add(process);
+                                                    }
+                                                    silent.remove(process);
+                                                    if (silent.isEmpty()) {
+                                                        stage.calls().later(0, end);
+                                                    }
+                                                })));
+            }
+        }
+
+        private void begin() {
             for (int number = 1; number <= cluster.machineCount(); number++) {
                 int machine = number;
                 long delayNanos = random.pick(List.of(0L, spreadNanos, random.between(0, spreadNanos)));
@@ -81,7 +142,7 @@ final class SnapshotOperator {
         }
 
         private void ask(@Nullable SimProcess process) {
-            if (process == null || random.chance(LOST_CALLS)) {
+            if (process == null || !holding.contains(process) || random.chance(LOST_CALLS)) {
                 answered();
                 return;
             }
@@ -124,15 +185,31 @@ final class SnapshotOperator {
                 return;
             }
             over = true;
+            askAll(holding, core -> core.releaseTransactions(id), this::judge);
+        }
+
+        /** @param kept the nodes that have stored no record of a transaction meanwhile */
+        private void judge(List<SimProcess> kept) {
+            if (givers.stream().anyMatch(giver -> runs(giver) && !kept.contains(giver))) {
+                stage.calls().met("snapshots_with_a_lapsed_hold");
+                again(Math.min(2 * holdNanos, MAX_HOLD_NANOS));
+                return;
+            }
             List<SnapshotVerdict> verdicts =
                     parts.stream().map(part -> part.judge(cluster, parts)).toList();
             if (verdicts.stream().map(SnapshotVerdict::quorums).distinct().count() > 1) {
                 stage.findings().violated(Violation.SNAPSHOT, "", "the nodes disagree: " + verdicts);
             }
             if (verdicts.isEmpty() || !keep(verdicts.get(0))) {
-                stage.calls()
-                        .later(random.between(50, 600) * MILLI, () -> new SnapshotAttempt(spreadNanos / 3).begin());
+                again(holdNanos);
             }
+        }
+
+        private void again(long nextHoldNanos) {
+            stage.calls()
+                    .later(
+                            random.between(50, 600) * MILLI,
+                            () -> new SnapshotAttempt(spreadNanos / 3, nextHoldNanos).hold());
         }
 
         private boolean keep(SnapshotVerdict verdict) {

@@ -13,11 +13,13 @@ import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.ring.TransactionBuckets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The ring on which the nodes have agreed so far, seen from outside: the latest one that any of them has adopted. */
@@ -137,7 +139,7 @@ public final class AgreedRing {
 
     /** As {@link #owners(Key)}, but only as many as the key's own bucket has now. */
     public List<NodeId> ownersInBucket(Key key) {
-        return latest.buckets().buckets().stream()
+        return Stream.concat(latest.buckets().buckets().stream(), TransactionBuckets.of(latest).stream())
                 .filter(bucket -> bucket.id() == key.bucketId())
                 .findFirst()
                 .map(bucket -> table().owners(slot(key)).subList(0, bucket.n()))

@@ -14,6 +14,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
@@ -21,6 +22,9 @@ import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.TransactionRecord;
+import dev.quorate.core.operation.TransactionStep;
+import dev.quorate.core.operation.TransactionStep.StepAnswer;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.OwnNode;
@@ -34,11 +38,14 @@ import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.RegisterState;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +58,7 @@ public final class RegisterCoordinator {
     private final LocalReplica local;
     private final NodeContext node;
     private final Registers registers;
+    private final IntentWaits waits;
     private final Forwarder forwarder;
     private final OwnerRanking ranking;
     private final RequestLedger ledger;
@@ -68,6 +76,7 @@ public final class RegisterCoordinator {
         this.local = local;
         this.node = local.node();
         this.registers = new Registers(local, rescue, capacity, compression, ranking, reads::reachableInOrder);
+        this.waits = new IntentWaits(node, registers);
         this.forwarder = forwarder;
         this.ranking = ranking;
         this.ledger = ledger;
@@ -89,7 +98,7 @@ public final class RegisterCoordinator {
         Duration share = Duration.ofNanos(timeout.toNanos() / 2);
         registers.tryRead(
                 new RegisterOperation.ReadValue(command.touchMillis()), command.key(), hash, share, result -> {
-                    if (result == null) {
+                    if (result == null || result.match(chosen -> chosen.state().intent() != null, failure -> false)) {
                         getAtFirstOwner(command, hash, node.timeUntil(deadlineNanos), done);
                     } else {
                         done.accept(getAnswer(result));
@@ -176,7 +185,7 @@ public final class RegisterCoordinator {
     }
 
     public void getHere(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
-        registers.submit(
+        waits.submit(
                 new RegisterOperation.ReadValue(command.touchMillis()),
                 command.key(),
                 hash,
@@ -196,6 +205,56 @@ public final class RegisterCoordinator {
                                 Result.of(new GetAnswer(null, chosen.report())),
                                 chosen.state().lineage()),
                         failure -> new PeerReply.ForwardedGet(Result.failed(failure)))));
+    }
+
+    /** Call before the first request. */
+    public void settleWith(IntentWaits.Settler settler) {
+        waits.settleWith(settler);
+    }
+
+    /** A step needs no ledger, since it may be repeated. */
+    public void stepHere(
+            Key key, TransactionStep step, KeyHash hash, Duration timeout, Consumer<Result<StepAnswer>> done) {
+        waits.submit(
+                new RegisterOperation.TakeStep(key, step),
+                key,
+                hash,
+                timeout,
+                dated.ofStep(
+                        step,
+                        result -> done.accept(result.match(
+                                chosen -> Result.of(stepAnswer(step, hash, chosen)), Result::<StepAnswer>failed))));
+    }
+
+    private StepAnswer stepAnswer(TransactionStep step, KeyHash hash, Chosen chosen) {
+        if (step instanceof TransactionStep.Lock lock) {
+            return locked(lock, chosen);
+        }
+        if (step instanceof TransactionStep.Resolve) {
+            return TransactionStep.Resolved.INSTANCE;
+        }
+        TransactionRecord record = TransactionRecord.in(chosen.state());
+        if (record == null
+                || (record.status() != TransactionRecord.Status.PENDING
+                        && record.status() != TransactionRecord.Status.ABORTED
+                        && !record.isUnfinished())) {
+            registers.forgetTerm(hash);
+        }
+        return new TransactionStep.Recorded(record);
+    }
+
+    private static StepAnswer locked(TransactionStep.Lock lock, Chosen chosen) {
+        RegisterState state = chosen.state();
+        Intent intent = Objects.requireNonNull(state.intent());
+        Intent.NextValue next = intent.next();
+        long versionAfter =
+                next == null ? state.presentVersion() : next.kind() == Sibling.Content.TOMBSTONE ? 0 : intent.version();
+        boolean increments = lock.write() != null && lock.write().increment().isPresent();
+        OptionalLong number = next != null && increments ? Decimal.parse(next.value()) : OptionalLong.empty();
+        return new TransactionStep.Locked(
+                intent.version(),
+                new ClientTransaction.ActionResult(state.isPresent(), versionAfter, number),
+                lock.reads() ? new GetAnswer(state.shown(), chosen.report(), false, chosen.timeMillis()) : null);
     }
 
     /** See {@link Registers#review}. */
@@ -299,7 +358,7 @@ public final class RegisterCoordinator {
             answer.accept(null);
             return;
         }
-        registers.submit(
+        waits.submit(
                 new RegisterOperation.ReadValue(0),
                 command.key(),
                 hash,
@@ -320,7 +379,7 @@ public final class RegisterCoordinator {
             Consumer<Result<WriteAnswer>> done) {
         Consumer<Result<Chosen>> answer = result -> done.accept(
                 result.match(chosen -> Result.of(writeAnswer(command, chosen)), Result::<WriteAnswer>failed));
-        registers.submit(
+        waits.submit(
                 new RegisterOperation.WriteValue(command, writer, inDoubt),
                 command.key(),
                 hash,

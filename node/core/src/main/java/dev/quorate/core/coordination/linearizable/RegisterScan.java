@@ -56,7 +56,9 @@ public final class RegisterScan implements PageMerge.Confirmation {
         boolean expired = state.expires()
                 && state.expiryMillis() - 1000L * marginSeconds
                         <= local.lifetimes().nowMillis();
-        return !expired && isConfirmed(Ballots.of(merged.object()).accepted(), ofKey, bucket);
+        return !expired
+                && state.intent() == null
+                && isConfirmed(Ballots.of(merged.object()).accepted(), ofKey, bucket);
     }
 
     /** All owners must confirm it. No coordinator's record backs their votes, so a majority must remain if a minority is lost (consensus.md P6). */

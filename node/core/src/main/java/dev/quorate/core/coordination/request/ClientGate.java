@@ -186,12 +186,7 @@ public final class ClientGate {
                     .with("bytes", size)
                     .with("limit", config.maxRecordBytes()));
         }
-        if (write.requestId().length() > ClientWrite.MAX_REQUEST_ID) {
-            throw new RefusedException(Failure.of(Failure.Kind.REQUEST_INVALID)
-                    .with("field", "request_id")
-                    .with("bytes", write.requestId().length())
-                    .with("limit", ClientWrite.MAX_REQUEST_ID));
-        }
+        checkRequestId(write.requestId());
         CausalContext seen = open(key, hash, write.contextToken());
         if (write.ifAbsent() && seen != null && !seen.isEmpty()) {
             throw invalid(
@@ -236,6 +231,15 @@ public final class ClientGate {
                 write.mutation(),
                 write.w().isEmpty() ? write.consistency() : null,
                 window(write, bucket));
+    }
+
+    public static void checkRequestId(Bytes id) throws RefusedException {
+        if (id.length() > ClientWrite.MAX_REQUEST_ID) {
+            throw new RefusedException(Failure.of(Failure.Kind.REQUEST_INVALID)
+                    .with("field", "request_id")
+                    .with("bytes", id.length())
+                    .with("limit", ClientWrite.MAX_REQUEST_ID));
+        }
     }
 
     private static @Nullable AttemptWindow window(ClientWrite write, Bucket bucket) throws RefusedException {

@@ -6,6 +6,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.runtime.ClusterClock;
@@ -82,6 +83,16 @@ public final class DatedAnswers {
                 result -> result.match(answer -> false, failure -> failure.kind() == Failure.Kind.PRECONDITION_FAILED),
                 Failure.Kind.NODE_STARTING,
                 done);
+    }
+
+    /** Call when a step of a transaction begins. A lock judges and sets an expiry, so its failure is one that ends the run. */
+    public <A> Consumer<Result<A>> ofStep(TransactionStep step, Consumer<Result<A>> done) {
+        if (step instanceof TransactionStep.Lock) {
+            return withholding(result -> true, Failure.Kind.OUTCOME_UNKNOWN, done);
+        }
+        return step instanceof TransactionStep.Begin
+                ? withholding(result -> true, Failure.Kind.NODE_STARTING, done)
+                : done;
     }
 
     /** Call when a write begins whose result says whether it has relied on the time. */

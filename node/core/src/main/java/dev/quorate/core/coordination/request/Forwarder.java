@@ -11,6 +11,8 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.TransactionStep;
+import dev.quorate.core.operation.TransactionStep.StepAnswer;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.OwnNode;
@@ -88,17 +90,40 @@ public final class Forwarder {
 
     /** Has this node coordinate a read of a scan or a query, whose key may belong to another of its shards. */
     public void getAtOwnShard(GetCommand command, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        PeerRequest request = new PeerRequest.ForwardGet(command, PeerRequest.Keyed.ANY_ROW);
         node.ask(
                 node.self(),
                 own,
-                new PeerRequest.ForwardGet(command, PeerRequest.Keyed.ANY_ROW),
+                request,
                 timeout,
-                reply -> done.accept(
-                        reply instanceof PeerReply.ForwardedGet get
-                                ? get.result()
-                                : Result.failed(
-                                        Failure.of(reply == null ? Failure.Kind.QUORUM_NOT_MET : Hop.kindOf(reply))
-                                                .with("node", node.self()))));
+                reply -> done.accept(reply instanceof PeerReply.ForwardedGet get ? get.result() : refusedHere(reply)));
+    }
+
+    private <A> Result<A> refusedHere(@Nullable PeerReply reply) {
+        return Result.failed(Failure.of(reply == null ? Failure.Kind.QUORUM_NOT_MET : Hop.kindOf(reply))
+                .with("node", node.self()));
+    }
+
+    /** Like {@link #getInOrder}, for a key of any shard. A step is repeated and hedged like a read, or it would stay at a paused owner until its deadline. */
+    public void stepInOrder(
+            Key key, TransactionStep step, OwnNode own, Duration timeout, Consumer<Result<StepAnswer>> done) {
+        KeyHash hash = local.keyspace().hash(key);
+        OwnTurn<StepAnswer> here = (left, then) -> node.ask(
+                node.self(),
+                own,
+                new PeerRequest.TakeStep(key, step, PeerRequest.Keyed.ANY_ROW),
+                left,
+                reply -> then.accept(reply instanceof PeerReply.StepTaken taken ? taken.result() : refusedHere(reply)));
+        new Hop<>(
+                        epoch -> new PeerRequest.TakeStep(key, step, epoch),
+                        hash,
+                        ownership.owners(key, hash),
+                        false,
+                        0,
+                        timeout,
+                        done,
+                        reply -> reply instanceof PeerReply.StepTaken taken ? taken.result() : null)
+                .begin(here);
     }
 
     public void write(
@@ -170,7 +195,7 @@ public final class Forwarder {
         private final LongFunction<PeerRequest.Keyed> request;
         private final Key key;
         private final boolean repeatable;
-        // Null for a read.
+        // Null for a read or a step.
         private final @Nullable WriteCommand write;
         private final boolean nearOnly;
         private final int start;
@@ -207,7 +232,7 @@ public final class Forwarder {
             this.key = any.key();
             this.nearOnly = nearOnly;
             this.start = start;
-            this.repeatable = any instanceof PeerRequest.ForwardGet;
+            this.repeatable = any instanceof PeerRequest.ForwardGet || any instanceof PeerRequest.TakeStep;
             this.write = any instanceof PeerRequest.ForwardWrite forward ? forward.command() : null;
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
             this.done = done;
@@ -263,7 +288,7 @@ public final class Forwarder {
                     retried.increment();
                 }
                 new Attempt(owner).begin();
-            } else if (open == 0) {
+            } else if (open == 0 || (repeatable && verdict != null)) {
                 Failure failure = verdict != null ? verdict : lastFailure != null ? lastFailure : noOwner();
                 if (write != null && write.attempt() <= 1 && failure.kind().nothingWritten()) {
                     detours.forget(write);

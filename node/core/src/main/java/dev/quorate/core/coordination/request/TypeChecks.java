@@ -43,6 +43,12 @@ public final class TypeChecks {
         checkQuorum(bucket, write.w(), write.consistency(), write.mode());
     }
 
+    public static void checkTransaction(Bucket bucket) throws RefusedException {
+        if (bucket.type() != BucketType.LINEARIZABLE) {
+            throw wrongType(bucket, "a transaction", "linearizable");
+        }
+    }
+
     private static void checkPut(Bucket bucket, Bytes value) throws RefusedException {
         if (bucket.type() == BucketType.SET) {
             throw wrongType(bucket, "a put", "latest, linearizable or siblings");

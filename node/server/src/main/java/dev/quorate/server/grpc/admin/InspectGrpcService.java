@@ -3,7 +3,9 @@ package dev.quorate.server.grpc.admin;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.Inspection;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.proto.admin.v1.GetPlacementRequest;
@@ -19,6 +21,7 @@ import dev.quorate.server.grpc.kv.KvGrpcService;
 import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -89,7 +92,7 @@ public final class InspectGrpcService extends InspectServiceGrpc.InspectServiceI
                 .build();
     }
 
-    private static InspectKeyResponse response(int slot, List<Inspection> inspections) {
+    private InspectKeyResponse response(int slot, List<Inspection> inspections) {
         int longest = longestValue(inspections);
         InspectKeyResponse.Builder response =
                 InspectKeyResponse.newBuilder().setSlot(slot).setValuesCutTo(longest);
@@ -107,9 +110,24 @@ public final class InspectGrpcService extends InspectServiceGrpc.InspectServiceI
                     replica.addSiblings(shorten(KvCodec.sibling(sibling), longest));
                 }
             }
+            Intent intent = inspection.intent();
+            if (intent != null) {
+                replica.setIntent(intent(intent));
+            }
             response.addReplicas(replica);
         }
         return response.build();
+    }
+
+    private InspectKeyResponse.Intent intent(Intent intent) {
+        Key record = intent.run().record();
+        Intent.NextValue next = intent.next();
+        return InspectKeyResponse.Intent.newBuilder()
+                .setRecord(HexFormat.of().formatHex(record.bytes().toByteArray()))
+                .addAllRecordOwners(ProtoValues.names(core.shard().ownersOf(record)))
+                .setStartTime(ProtoValues.timestamp(intent.run().startMillis()))
+                .setChange(next == null ? "check" : next.kind() == Sibling.Content.TOMBSTONE ? "delete" : "put")
+                .build();
     }
 
     /** The length to which values are cut, because each replica may have as much data as fits in one answer. 0 if all values fit. */

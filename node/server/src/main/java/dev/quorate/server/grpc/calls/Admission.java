@@ -59,7 +59,8 @@ public final class Admission implements ServerInterceptor {
             KvServiceGrpc.getDeleteMethod().getFullMethodName(),
             KvServiceGrpc.getIncrementMethod().getFullMethodName(),
             KvServiceGrpc.getUpdateSetMethod().getFullMethodName(),
-            KvServiceGrpc.getMultiWriteMethod().getFullMethodName());
+            KvServiceGrpc.getMultiWriteMethod().getFullMethodName(),
+            KvServiceGrpc.getTransactWriteMethod().getFullMethodName());
 
     /** The points in the life of a call at which the node may be too busy for it. */
     enum Stage {

@@ -11,6 +11,7 @@ import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
@@ -67,6 +68,8 @@ public final class ClientOperations {
         DELETE("delete"),
         INCREMENT("increment"),
         UPDATE_SET("update_set"),
+        TRANSACT_WRITE("transact_write"),
+        TRANSACT_GET("transact_get"),
         QUERY("query"),
         SCAN("scan"),
         CHANGES("changes");
@@ -78,7 +81,7 @@ public final class ClientOperations {
         }
 
         boolean writes() {
-            return !isGet() && this != QUERY && !isPage();
+            return !isGet() && this != TRANSACT_GET && this != QUERY && !isPage();
         }
 
         boolean isGet() {
@@ -88,7 +91,8 @@ public final class ClientOperations {
         CallAdvice.Effect effect() {
             return switch (this) {
                 case GET, QUERY, SCAN -> CallAdvice.Effect.READ;
-                case TOUCH, CHANGES -> CallAdvice.Effect.FIXED_READ;
+                case TOUCH, CHANGES, TRANSACT_GET -> CallAdvice.Effect.FIXED_READ;
+                case TRANSACT_WRITE -> CallAdvice.Effect.TRANSACTION;
                 case PUT, DELETE -> CallAdvice.Effect.REPLACE;
                 case INCREMENT -> CallAdvice.Effect.INCREMENT;
                 case UPDATE_SET -> CallAdvice.Effect.CHANGE_SET;
@@ -117,6 +121,7 @@ public final class ClientOperations {
     private final Redirects redirects;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
+    private final Metrics.Histogram transactionNanos;
     private final Metrics.Histogram queryNanos;
     private final Metrics.Histogram scanNanos;
     private final Metrics.Histogram changesNanos;
@@ -138,6 +143,8 @@ public final class ClientOperations {
         this.redirects = new Redirects(shard::sendsAway, context.clock()::nanos);
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
+        this.transactionNanos =
+                metrics.histogram("client_transaction_nanos", "Duration of transactions and atomic reads");
         this.queryNanos = metrics.histogram("client_query_nanos", "Duration of pages of queries");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
         this.changesNanos =
@@ -269,6 +276,34 @@ public final class ClientOperations {
                     requestBytes,
                     recipient);
         }
+    }
+
+    /** @param timeout null for the default */
+    void transact(
+            CallContext call,
+            Result<ClientTransaction> request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientTransaction.TransactionAnswer> recipient) {
+        ClientTransaction transaction = valid(request, recipient);
+        if (transaction == null || !passes(call.credential().objectionTo(transaction), recipient)) {
+            return;
+        }
+        // The first key stands for the transaction in the log of slow requests, and is noted with that.
+        List<ClientTransaction.Action> actions = transaction.actions();
+        actions.stream()
+                .skip(1)
+                .limit(ClientTransaction.MAX_ACTIONS)
+                .forEach(action -> hotKeys.note(action.bucket(), action.key(), action.write() != null));
+        run(
+                call,
+                transaction.reads() ? OperationKind.TRANSACT_GET : OperationKind.TRANSACT_WRITE,
+                actions.isEmpty() ? "" : actions.get(0).bucket(),
+                actions.isEmpty() ? null : actions.get(0).key(),
+                left -> router.transact(transaction, left),
+                timeout,
+                requestBytes,
+                recipient);
     }
 
     /** Admits a call of many operations; returns null, or why it is refused. */
@@ -607,6 +642,7 @@ public final class ClientOperations {
         return switch (kind) {
             case GET, TOUCH -> getNanos;
             case PUT, DELETE, INCREMENT, UPDATE_SET -> writeNanos;
+            case TRANSACT_WRITE, TRANSACT_GET -> transactionNanos;
             case QUERY -> queryNanos;
             case SCAN -> scanNanos;
             case CHANGES -> changesNanos;
@@ -614,6 +650,9 @@ public final class ClientOperations {
     }
 
     private static long bytesOf(Object answer) {
+        if (answer instanceof ClientTransaction.TransactionAnswer transaction) {
+            return transaction.valueBytes();
+        }
         if (answer instanceof ClientQuery.QueryAnswer page) {
             return bytesOfAll(page.keys());
         }

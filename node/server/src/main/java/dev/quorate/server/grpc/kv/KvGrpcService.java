@@ -10,6 +10,8 @@ import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.TransactGetRequest;
+import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
@@ -103,7 +105,9 @@ public final class KvGrpcService implements BindableService {
                                 ServerCalls.asyncBidiStreamingCall(this::pipeline)),
                         pageMethod(KvServiceGrpc.getScanMethod(), this::scan),
                         pageMethod(KvServiceGrpc.getChangesMethod(), this::changes),
-                        pageMethod(KvServiceGrpc.getQueryMethod(), this::query)));
+                        pageMethod(KvServiceGrpc.getQueryMethod(), this::query),
+                        pageMethod(KvServiceGrpc.getTransactWriteMethod(), this::transactWrite),
+                        pageMethod(KvServiceGrpc.getTransactGetMethod(), this::transactGet)));
     }
 
     private static <Q, A extends WireMessage> ServerMethodDefinition<Q, A> method(
@@ -126,7 +130,7 @@ public final class KvGrpcService implements BindableService {
                         new UnaryCall<>(observer, kind.answer, () -> operations.retryWouldSpoil(request)))));
     }
 
-    /** The request of a page keeps its generated class. */
+    /** The request of a page or a transaction keeps its generated class. */
     private static <Q> ServerMethodDefinition<Q, WireMessage> pageMethod(
             MethodDescriptor<Q, ?> generated, ServerCalls.UnaryMethod<Q, WireMessage> page) {
         return ServerMethodDefinition.create(
@@ -151,6 +155,27 @@ public final class KvGrpcService implements BindableService {
         var recipient = new UnaryCall<>(observer, AnswerLayouts::changes);
         operations.changes(
                 CallContext.current(), KvCodec.changes(request), timeLeft(), request.getSerializedSize(), recipient);
+    }
+
+    private void transactWrite(TransactWriteRequest request, StreamObserver<WireMessage> observer) {
+        CallContext call = CallContext.current();
+        var recipient = new UnaryCall<>(observer, TransactionCodec::results, request.getRequestId()::isEmpty);
+        operations.transact(
+                call,
+                TransactionCodec.write(request, call.userName(), call.repeated()),
+                timeLeft(),
+                request.getSerializedSize(),
+                recipient);
+    }
+
+    private void transactGet(TransactGetRequest request, StreamObserver<WireMessage> observer) {
+        var recipient = new UnaryCall<>(observer, TransactionCodec::values);
+        operations.transact(
+                CallContext.current(),
+                TransactionCodec.get(request),
+                timeLeft(),
+                request.getSerializedSize(),
+                recipient);
     }
 
     private void multiGet(MultiGetFields request, StreamObserver<WireMessage> observer) {

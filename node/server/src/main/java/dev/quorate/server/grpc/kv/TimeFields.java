@@ -18,6 +18,13 @@ final class TimeFields implements FieldReader.Mergeable {
     private long seconds;
     private int nanos;
 
+    static TimeFields of(long seconds, int nanos) {
+        TimeFields time = new TimeFields();
+        time.seconds = seconds;
+        time.nanos = nanos;
+        return time;
+    }
+
     /** @param earlier null if this is the first occurrence of the field */
     static TimeFields merged(FieldReader in, @Nullable TimeFields earlier) throws IOException {
         return in.mergeInto(earlier == null ? new TimeFields() : earlier);

@@ -72,6 +72,7 @@ public final class NodeReport {
                                 : core.state().name())
                 .setGetsPerSecond(rates.gets())
                 .setWritesPerSecond(rates.writes())
+                .setTransactionsPerSecond(rates.transactions())
                 .setErrorsPerSecond(rates.errors())
                 .setDataBytes(metrics.value("storage_live_bytes"))
                 .setDiskInUseBytes(metrics.value("storage_disk_in_use_bytes"))

@@ -4,6 +4,7 @@ import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientQuery;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs one line for each slow get, write or query. It has the hash of the key or prefix, since logs must not hold users' data. Confined to the event loop. */
+/** Logs one line for each slow get, write, query or transaction. It has the hash of the key or prefix, since logs must not hold users' data. Confined to the event loop. */
 public final class SlowRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
     static final int LINES_PER_SECOND = 10;
@@ -70,14 +71,19 @@ public final class SlowRequests {
                 operation,
                 nanos / 1_000_000,
                 place,
-                result.match(
-                        answer -> answer instanceof ClientQuery.QueryAnswer page
-                                ? "result=OK keys=" + page.keys().size()
-                                : outcome((ClientAnswer) answer),
-                        SlowRequests::outcome),
+                result.match(SlowRequests::success, SlowRequests::outcome),
                 traceparent != null && TRACEPARENT.matcher(traceparent).matches() ? " traceparent=" + traceparent : "",
                 leftOut == 0 ? "" : " unlogged=" + leftOut);
         leftOut = 0;
+    }
+
+    private static String success(Object answer) {
+        if (answer instanceof ClientQuery.QueryAnswer page) {
+            return "result=OK keys=" + page.keys().size();
+        }
+        return answer instanceof ClientTransaction.TransactionAnswer committed
+                ? "result=OK keys=" + committed.results().size()
+                : outcome((ClientAnswer) answer);
     }
 
     private static String outcome(ClientAnswer answer) {

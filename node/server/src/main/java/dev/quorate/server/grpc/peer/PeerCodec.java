@@ -15,6 +15,7 @@ import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.StepCodec;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.GossipCodec;
@@ -49,6 +50,8 @@ import dev.quorate.proto.peer.v1.PeerRefusal;
 import dev.quorate.proto.peer.v1.Ping;
 import dev.quorate.proto.peer.v1.ProbeFor;
 import dev.quorate.proto.peer.v1.Probed;
+import dev.quorate.proto.peer.v1.StepTaken;
+import dev.quorate.proto.peer.v1.TakeStep;
 import dev.quorate.server.grpc.ProtoValues;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,6 +79,11 @@ final class PeerCodec {
                     .setForLineage(forward.forLineage()));
         } else if (request instanceof PeerRequest.ForwardWrite forward) {
             operation.setForwardWrite(forwardWrite(forward.command()).setRowEpoch(forward.rowEpoch()));
+        } else if (request instanceof PeerRequest.TakeStep take) {
+            operation.setTakeStep(TakeStep.newBuilder()
+                    .setKey(key(take.key()))
+                    .setStep(ProtoValues.wrap(StepCodec.encode(take.step())))
+                    .setRowEpoch(take.rowEpoch()));
         } else if (request instanceof PeerRequest.AskHintCredits asked) {
             operation.setAskHintCredits(
                     AskHintCredits.newBuilder().setKeys(asked.keys()).setBytes(asked.bytes()));
@@ -151,6 +159,11 @@ final class PeerCodec {
                 new PeerRequest.ForwardWrite(
                         command(operation.getForwardWrite()),
                         operation.getForwardWrite().getRowEpoch());
+            case TAKE_STEP -> {
+                TakeStep take = operation.getTakeStep();
+                yield new PeerRequest.TakeStep(
+                        key(take.getKey()), StepCodec.step(ProtoValues.copyOf(take.getStep())), take.getRowEpoch());
+            }
             case ASK_HINT_CREDITS ->
                 new PeerRequest.AskHintCredits(
                         positive(operation.getAskHintCredits().getKeys()),
@@ -214,6 +227,13 @@ final class PeerCodec {
         } else if (reply instanceof PeerReply.ForwardedWrite write) {
             Forwarded forwarded = write.result().match(PeerCodec::forwarded, failure -> forwarded(failure, true));
             answer.setForwarded(forwarded);
+        } else if (reply instanceof PeerReply.StepTaken taken) {
+            StepTaken.Builder message = taken.result()
+                    .match(
+                            step -> StepTaken.newBuilder().setAnswer(ProtoValues.wrap(StepCodec.encode(step))),
+                            failure -> StepTaken.newBuilder()
+                                    .setFailure(forwarded(failure, false).getFailure()));
+            answer.setStepTaken(message);
         } else if (reply instanceof PeerReply.HintCredits credits) {
             answer.setHintCredits(HintCredits.newBuilder()
                     .setKeys(credits.keys())
@@ -278,6 +298,13 @@ final class PeerCodec {
                         nodes(answer.getInspected().getHintedForList()));
             case REFUSED -> new PeerReply.Refused(refusal(answer.getRefused()));
             case FORWARDED -> forwarded(answer.getForwarded());
+            case STEP_TAKEN -> {
+                StepTaken taken = answer.getStepTaken();
+                yield new PeerReply.StepTaken(
+                        taken.hasFailure()
+                                ? Result.failed(failure(taken.getFailure()))
+                                : Result.of(StepCodec.answer(ProtoValues.copyOf(taken.getAnswer()))));
+            }
             case HINT_CREDITS -> {
                 HintCredits credits = answer.getHintCredits();
                 yield new PeerReply.HintCredits(

@@ -11,6 +11,8 @@ import dev.quorate.proto.admin.v1.BeginSnapshotRequest;
 import dev.quorate.proto.admin.v1.BeginSnapshotResponse;
 import dev.quorate.proto.admin.v1.FinishSnapshotRequest;
 import dev.quorate.proto.admin.v1.FinishSnapshotResponse;
+import dev.quorate.proto.admin.v1.HoldSnapshotRequest;
+import dev.quorate.proto.admin.v1.HoldSnapshotResponse;
 import dev.quorate.proto.admin.v1.ListSnapshotsRequest;
 import dev.quorate.proto.admin.v1.ListSnapshotsResponse;
 import dev.quorate.proto.admin.v1.RemoveSnapshotRequest;
@@ -42,6 +44,7 @@ import java.util.function.LongSupplier;
 /** Takes, lists and removes this node's parts of snapshots. Calls begin and end on the event loop, and do their work on the thread of the {@link Snapshots}. */
 public final class SnapshotGrpcService extends SnapshotServiceGrpc.SnapshotServiceImplBase {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
+    private static final Duration MAX_HOLD = Duration.ofSeconds(30);
 
     private final ClusterSettings cluster;
     private final String release;
@@ -63,6 +66,32 @@ public final class SnapshotGrpcService extends SnapshotServiceGrpc.SnapshotServi
         this.core = core;
         this.snapshots = snapshots;
         this.context = context;
+    }
+
+    @Override
+    public void holdSnapshot(HoldSnapshotRequest request, StreamObserver<HoldSnapshotResponse> observer) {
+        long holdMillis = Integer.toUnsignedLong(request.getHoldMillis());
+        if (holdMillis > MAX_HOLD.toMillis()) {
+            Answers.invalid(observer, "hold_millis", "must be at most " + MAX_HOLD.toMillis() + ", not " + holdMillis);
+            return;
+        }
+        CompletionStage<Boolean> step = switch (request.getStep()) {
+            case STEP_FLUSH -> snapshots.call(snapshots::flush);
+            case STEP_HOLD ->
+                core.holdTransactions(request.getId(), Duration.ofMillis(holdMillis))
+                        .thenApply(held -> true);
+            case STEP_AWAIT_CUT -> snapshots.whenCut(request.getId(), LONGEST_WAIT);
+            case STEP_RELEASE -> core.releaseTransactions(request.getId());
+            case STEP_UNSPECIFIED, UNRECOGNIZED -> null;
+        };
+        if (step == null) {
+            Answers.invalid(observer, "step", "must be one of the four steps, not " + request.getStepValue());
+        } else {
+            answer(
+                    observer,
+                    step.thenApply(done ->
+                            HoldSnapshotResponse.newBuilder().setDone(done).build()));
+        }
     }
 
     @Override
@@ -106,10 +135,15 @@ public final class SnapshotGrpcService extends SnapshotServiceGrpc.SnapshotServi
 
     @Override
     public void finishSnapshot(FinishSnapshotRequest request, StreamObserver<FinishSnapshotResponse> observer) {
-        answer(observer, snapshots.call(() -> finish(request)));
+        answer(
+                observer,
+                core.releaseTransactions(request.getId())
+                        .thenCompose(kept -> snapshots.call(() -> finish(request, kept))));
     }
 
-    private FinishSnapshotResponse finish(FinishSnapshotRequest request) throws IOException, InterruptedException {
+    /** @param heldTransactions whether this node has stored no record of a transaction while the parts were cut */
+    private FinishSnapshotResponse finish(FinishSnapshotRequest request, boolean heldTransactions)
+            throws IOException, InterruptedException {
         List<PartReport> reports =
                 request.getReportsList().stream().map(SnapshotCodec::report).toList();
         for (Path file : snapshots.folderOf(request.getName()).lists()) {
@@ -123,6 +157,10 @@ public final class SnapshotGrpcService extends SnapshotServiceGrpc.SnapshotServi
         TakenPart taken = progress.taken();
         if (taken == null || !progress.name().snapshot().equals(request.getName())) {
             throw new IllegalArgumentException("no part of that name and id is taken yet");
+        }
+        if (!heldTransactions) {
+            throw new IOException(
+                    "transactions went on while the parts were cut, so the snapshot could hold a part of one. Take it again with the kvctl of the nodes' release");
         }
         PartState state = core.stateOfPart(taken.meta());
         if (!reports.contains(state.report())) {

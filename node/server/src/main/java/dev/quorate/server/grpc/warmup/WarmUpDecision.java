@@ -45,7 +45,7 @@ public final class WarmUpDecision {
             if (load.getUnreachableCount() > 1) {
                 return Optional.of(member.getId() + " cannot reach another node");
             }
-            operations += load.getGetsPerSecond() + load.getWritesPerSecond();
+            operations += load.getGetsPerSecond() + load.getWritesPerSecond() + load.getTransactionsPerSecond();
         }
         for (Problem problem : cluster.getProblemsList()) {
             if (FAILURES.matcher(problem.getText()).find() && problem.getAgo().getSeconds() < RECENT_SECONDS) {

@@ -39,6 +39,9 @@ final class PartCopy {
     final long beganMillis = System.currentTimeMillis();
     final CompletableFuture<TakenPart> result = new CompletableFuture<>();
 
+    /** Completes with true when the tables are pinned, or the part has failed. */
+    final CompletableFuture<Boolean> cut = new CompletableFuture<>();
+
     private final LmdbTables tables;
     private final DiskSpace disk;
     private final Headroom room;
@@ -95,6 +98,8 @@ final class PartCopy {
             result.complete(take());
         } catch (IOException | RuntimeException | Error failure) {
             result.completeExceptionally(failure);
+        } finally {
+            cut.complete(true);
         }
     }
 
@@ -110,6 +115,7 @@ final class PartCopy {
         }
         Path file = folder.path().resolve(name.tables());
         try (PinnedTables pinned = pin()) {
+            cut.complete(true);
             totalEntries = pinned.entries();
             workingSinceNanos = System.nanoTime();
             pinned.copyTo(file, this::giveWay, copiedEntries::addAndGet);

@@ -39,6 +39,8 @@ public final class Snapshots {
     /** An unfinished part keeps its space for so long after its command has ended. */
     static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
 
+    private static final Duration MAX_FLUSH_WAIT = Duration.ofSeconds(30);
+    private static final long FLUSH_POLL_MILLIS = 5;
     private static final Duration BETWEEN_MEASUREMENTS = Duration.ofSeconds(10);
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
@@ -133,6 +135,28 @@ public final class Snapshots {
                 LOG.warn("cannot look after the snapshots in {}: {}", folder, failure.toString());
             }
         });
+    }
+
+    /** Flushes what the log holds by now, so that a part is cut quickly afterwards. Returns false if that takes too long. */
+    public boolean flush() throws InterruptedException {
+        long wantedLsn = flushes.appendedLsn();
+        long beganNanos = System.nanoTime();
+        while (flushes.flushedLsn() < wantedLsn) {
+            if (room.shortage() != null
+                    || thread.isShutdown()
+                    || System.nanoTime() - beganNanos > MAX_FLUSH_WAIT.toNanos()) {
+                return false;
+            }
+            flushes.flushSoon();
+            Thread.sleep(FLUSH_POLL_MILLIS);
+        }
+        return true;
+    }
+
+    /** From any thread. Completes with true once no later write can get into that part, and with false after this time. */
+    public CompletionStage<Boolean> whenCut(String id, Duration most) {
+        return call(() -> require(id).cut)
+                .thenCompose(cut -> cut.copy().completeOnTimeout(false, most.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     /** The part will have all that the log holds by now. Does nothing if it is begun already. */

@@ -1,0 +1,24 @@
+package dev.quorate.cli.bulk;
+
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.proto.kv.v1.Topology;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The note of the commands that move data by a scan, which reads each key at its own moment. */
+public final class TornTransactions {
+    private TornTransactions() {}
+
+    /**
+     * Empty unless the cluster has transactions, and a linearizable bucket takes part.
+     *
+     * @param what such as "a backup"
+     */
+    public static Optional<String> note(String what, Topology cluster, Stream<BucketType> types) {
+        return cluster.getLevel() >= Levels.TRANSACTIONS && types.anyMatch(BucketType.BUCKET_TYPE_LINEARIZABLE::equals)
+                ? Optional.of("note: " + what
+                        + " can hold a part of a transaction that ran while it was made. A snapshot cannot")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quorate.core.coordination.transaction;
+
+import dev.quorate.core.coordination.request.ClientGate;
+import dev.quorate.core.coordination.request.ClientGate.RefusedException;
+import dev.quorate.core.coordination.request.TypeChecks;
+import dev.quorate.core.coordination.transaction.CheckedTransaction.CheckedAction;
+import dev.quorate.core.model.ByteWriter;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.operation.ClientTransaction;
+import dev.quorate.core.operation.ClientTransaction.Action;
+import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.TransactionStep;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.TransactionBuckets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks a transaction before anything is written. Each action passes the {@link ClientGate} as its plain call would. Confined to the event loop. */
+final class ActionChecks {
+    private final LocalReplica local;
+    private final ClientGate gate;
+
+    ActionChecks(LocalReplica local, ClientGate gate) {
+        this.local = local;
+        this.gate = gate;
+    }
+
+    CheckedTransaction check(ClientTransaction request) throws RefusedException {
+        gate.require(Feature.TRANSACTIONS, "A transaction");
+        checkSizes(request);
+        List<CheckedAction> actions = new ArrayList<>();
+        // Only used for look-ups: its order is never visible.
+        Map<Key, Integer> indexes = new HashMap<>();
+        int replicas = 0;
+        for (Action action : request.actions()) {
+            int index = actions.size();
+            try {
+                Bucket bucket = gate.bucket(action.bucket());
+                CheckedAction checked = check(bucket, action, request.reads());
+                Integer earlier = indexes.put(checked.key(), index);
+                if (earlier != null) {
+                    throw ClientGate.invalid(
+                            "key",
+                            "action " + earlier
+                                    + " has the same key. Nothing was written: name each key once, with its condition and its change");
+                }
+                actions.add(checked);
+                replicas = Math.max(replicas, bucket.n());
+            } catch (RefusedException refused) {
+                throw new RefusedException(refused.failure().with(ClientTransaction.ACTION, index));
+            }
+        }
+        long startMillis =
+                request.startMillis() == 0 ? local.lifetimes().nowMillis() : Math.max(0, request.startMillis());
+        Key record = new Key(TransactionBuckets.idFor(replicas), nameOf(request).toBytes());
+        return new CheckedTransaction(actions, request.reads(), record, digest(request.encodedActions()), startMillis);
+    }
+
+    private static void checkSizes(ClientTransaction request) throws RefusedException {
+        int count = request.actions().size();
+        if (count == 0 || count > ClientTransaction.MAX_ACTIONS) {
+            Failure failure = ClientGate.invalid(
+                            request.reads() ? "items" : "actions",
+                            "a transaction has 1 to " + ClientTransaction.MAX_ACTIONS + " keys, not " + count
+                                    + ". Nothing was written")
+                    .failure();
+            throw new RefusedException(
+                    count == 0 ? failure : failure.with(ClientTransaction.ACTION, ClientTransaction.MAX_ACTIONS));
+        }
+        ClientGate.checkRequestId(request.requestId());
+    }
+
+    private CheckedAction check(Bucket bucket, Action action, boolean reads) throws RefusedException {
+        TypeChecks.checkTransaction(bucket);
+        Key key = gate.key(bucket, action.key());
+        ClientWrite write = action.write();
+        if (write == null && !reads && action.condition().equals(Condition.NONE)) {
+            throw ClientGate.invalid(
+                    "condition",
+                    "the action neither changes its key nor has a condition. Nothing was written: give it one of them");
+        }
+        return new CheckedAction(
+                key,
+                action.condition(),
+                write == null
+                        ? null
+                        : TransactionStep.KeyWrite.of(
+                                gate.check(write, local.keyspace().hash(key), key)));
+    }
+
+    private KeyHash nameOf(ClientTransaction request) {
+        if (request.requestId().isEmpty()) {
+            return new KeyHash(
+                    local.node().random().nextLong(), local.node().random().nextLong());
+        }
+        ByteWriter out = new ByteWriter(128);
+        out.text(request.user());
+        out.sized(request.requestId());
+        return digest(out.bytes());
+    }
+
+    private KeyHash digest(Bytes bytes) {
+        return local.keyspace().plainHash(new Key(0, bytes));
+    }
+}

@@ -1,0 +1,73 @@
+package dev.quorate.core.coordination.transaction;
+
+import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
+import dev.quorate.core.coordination.request.ClientGate;
+import dev.quorate.core.coordination.request.Forwarder;
+import dev.quorate.core.operation.ClientTransaction;
+import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.OwnNode;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.StoredRecord;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** The transactions that one event loop coordinates, whichever nodes and shards have their keys. Confined to the event loop. */
+public final class TransactionCoordinator {
+    // Used by all attempts.
+    final LocalReplica local;
+    final ClientGate gate;
+    final Capacity capacity;
+    final StepSender steps;
+    final Settlement settlement;
+    final Metrics.Counter committed;
+    final Metrics.Counter failed;
+    final Metrics.Counter aborted;
+
+    private final ActionChecks checks;
+
+    public TransactionCoordinator(
+            LocalReplica local,
+            ClientGate gate,
+            Capacity capacity,
+            Forwarder forwarder,
+            RegisterCoordinator registers,
+            OwnNode own) {
+        this.local = local;
+        this.gate = gate;
+        this.capacity = capacity;
+        this.steps = new StepSender(local, forwarder, own);
+        this.settlement = new Settlement(local, steps);
+        this.checks = new ActionChecks(local, gate);
+        registers.settleWith(settlement::settle);
+        Metrics metrics = local.node().metrics();
+        this.committed = metrics.counter(
+                "transactions_committed_total", "Transactions answered as committed, atomic reads included");
+        this.failed = metrics.counter("transactions_failed_total", "Transactions refused by a condition or an action");
+        this.aborted = metrics.counter(
+                "transactions_aborted_total", "Runs of transactions that were aborted, and mostly begun again");
+    }
+
+    /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
+    public void transact(ClientTransaction request, Duration timeout, Consumer<Result<TransactionAnswer>> done) {
+        if (local.clockGate().refusesWrites()) {
+            done.accept(Result.failed(local.clockGate().failure()));
+            return;
+        }
+        CheckedTransaction transaction;
+        try {
+            transaction = checks.check(request);
+        } catch (ClientGate.RefusedException refused) {
+            done.accept(Result.failed(refused.failure()));
+            return;
+        }
+        new TransactionAttempt(this, transaction, timeout, done).begin();
+    }
+
+    /** Settles a locked key, or finishes a commit. Returns false if its transaction has started since that second, and so may still be under way. */
+    public boolean sweeps(StoredRecord unsettled, int ripeSeconds) {
+        return settlement.sweeps(unsettled, ripeSeconds);
+    }
+}

@@ -1,0 +1,241 @@
+package dev.quorate.core.operation;
+
+import dev.quorate.core.model.ByteReader;
+import dev.quorate.core.model.ByteWriter;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.ClientTransaction.ActionResult;
+import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.TransactionStep.Begin;
+import dev.quorate.core.operation.TransactionStep.Decide;
+import dev.quorate.core.operation.TransactionStep.Finish;
+import dev.quorate.core.operation.TransactionStep.KeyWrite;
+import dev.quorate.core.operation.TransactionStep.Lock;
+import dev.quorate.core.operation.TransactionStep.Locked;
+import dev.quorate.core.operation.TransactionStep.Recorded;
+import dev.quorate.core.operation.TransactionStep.Resolve;
+import dev.quorate.core.operation.TransactionStep.Resolved;
+import dev.quorate.core.operation.TransactionStep.StepAnswer;
+import dev.quorate.core.version.Intent;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.VersionedObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** The steps of transactions and their answers, as peers send them. Decoders throw {@link IllegalArgumentException} for what no node writes. */
+public final class StepCodec {
+    private static final int BEGIN = 0;
+    private static final int LOCK = 1;
+    private static final int DECIDE = 2;
+    private static final int RESOLVE = 3;
+    private static final int FINISH = 4;
+
+    private static final int RESOLVED = 0;
+    private static final int ABSENT = 1;
+    private static final int RECORDED = 2;
+    private static final int LOCKED = 3;
+
+    private StepCodec() {}
+
+    public static Bytes encode(TransactionStep step) {
+        ByteWriter out = new ByteWriter(64);
+        if (step instanceof Begin begin) {
+            out.varint(BEGIN);
+            out.varint(begin.startMillis());
+            out.fixed64(begin.digest().high());
+            out.fixed64(begin.digest().low());
+            write(out, begin.addsValue());
+        } else if (step instanceof Lock lock) {
+            out.varint(LOCK);
+            write(out, lock);
+        } else if (step instanceof Decide decide) {
+            out.varint(DECIDE);
+            out.varint(decide.begin());
+            decide.outcome().writeTo(out);
+        } else if (step instanceof Resolve resolve) {
+            out.varint(RESOLVE);
+            write(out, resolve.run());
+            out.varint(resolve.version());
+        } else {
+            out.varint(FINISH);
+            out.varint(((Finish) step).begin());
+        }
+        return out.bytes();
+    }
+
+    public static TransactionStep step(Bytes bytes) {
+        ByteReader in = new ByteReader(bytes);
+        TransactionStep step = switch (in.intBetween(BEGIN, FINISH, "kind of a step")) {
+            case BEGIN -> new Begin(number(in), new KeyHash(in.fixed64(), in.fixed64()), flag(in));
+            case LOCK -> lock(in);
+            case DECIDE -> new Decide(number(in), TransactionRecord.Outcome.read(in));
+            case RESOLVE -> new Resolve(run(in), number(in));
+            default -> new Finish(number(in));
+        };
+        in.end();
+        return step;
+    }
+
+    public static Bytes encode(StepAnswer answer) {
+        ByteWriter out = new ByteWriter(64);
+        if (answer instanceof Locked locked) {
+            out.varint(LOCKED);
+            out.varint(locked.version());
+            write(out, locked.result());
+            write(out, locked.read() != null);
+            if (locked.read() != null) {
+                write(out, locked.read());
+            }
+        } else if (answer instanceof Recorded recorded) {
+            out.varint(recorded.record() == null ? ABSENT : RECORDED);
+            if (recorded.record() != null) {
+                recorded.record().writeTo(out);
+            }
+        } else {
+            out.varint(RESOLVED);
+        }
+        return out.bytes();
+    }
+
+    public static StepAnswer answer(Bytes bytes) {
+        ByteReader in = new ByteReader(bytes);
+        StepAnswer answer = switch (in.intBetween(RESOLVED, LOCKED, "kind of an answer")) {
+            case RESOLVED -> Resolved.INSTANCE;
+            case ABSENT -> new Recorded(null);
+            case RECORDED -> new Recorded(TransactionRecord.read(in));
+            default -> new Locked(number(in), result(in), flag(in) ? read(in) : null);
+        };
+        in.end();
+        return answer;
+    }
+
+    private static void write(ByteWriter out, Lock lock) {
+        write(out, lock.run());
+        out.varint(lock.timeoutMillis());
+        out.varint(lock.condition().version());
+        KeyWrite write = lock.write();
+        write(out, write != null);
+        if (write != null) {
+            out.varint(write.kind().ordinal());
+            out.sized(write.value());
+            write(out, write.increment());
+            out.varint(write.expireAfterSeconds());
+            out.varint(write.expirySeconds());
+            out.varint(write.earlyMillis());
+            write(out, write.shortens());
+        }
+        write(out, lock.addsValue());
+        write(out, lock.reads());
+    }
+
+    private static Lock lock(ByteReader in) {
+        return new Lock(
+                run(in),
+                in.intBetween(1, Integer.MAX_VALUE, "lock timeout"),
+                new Condition(in.varint()),
+                flag(in) ? keyWrite(in) : null,
+                flag(in),
+                flag(in));
+    }
+
+    private static KeyWrite keyWrite(ByteReader in) {
+        KeyWrite write = new KeyWrite(
+                Sibling.Content.values()[in.intBetween(0, Sibling.Content.COMPRESSED.ordinal(), "kind of a value")],
+                in.sized("bytes of a value"),
+                optional(in),
+                in.intBetween(0, Integer.MAX_VALUE, "TTL"),
+                in.intBetween(0, Integer.MAX_VALUE, "expiry"),
+                in.intBetween(0, 999, "part of a second"),
+                flag(in));
+        Check.argument(
+                write.kind() != Sibling.Content.TOMBSTONE
+                        || (write.value().isEmpty() && write.increment().isEmpty()),
+                "a delete with a value");
+        return write;
+    }
+
+    private static void write(ByteWriter out, GetAnswer read) {
+        out.sized(read.object() == null ? Bytes.EMPTY : read.object().encoded());
+        out.varint(read.report().coordinator().number());
+        out.varint(read.report().acknowledged().size());
+        read.report().acknowledged().forEach(voter -> out.varint(voter.number()));
+        out.varint(read.report().required());
+        out.varint(read.timeMillis());
+    }
+
+    private static GetAnswer read(ByteReader in) {
+        Bytes object = in.sized("bytes of an object");
+        NodeId coordinator = node(in);
+        List<NodeId> voters = new ArrayList<>();
+        for (int left = in.count(Integer.MAX_VALUE, "voters"); left > 0; left--) {
+            voters.add(node(in));
+        }
+        Report report = new Report(
+                coordinator, voters, in.intBetween(1, Integer.MAX_VALUE, "majority"), voters.size(), List.of());
+        return new GetAnswer(object.isEmpty() ? null : VersionedObject.decode(object), report, false, number(in));
+    }
+
+    private static NodeId node(ByteReader in) {
+        return new NodeId(in.intBetween(1, Integer.MAX_VALUE, "node"));
+    }
+
+    private static void write(ByteWriter out, Intent.Run run) {
+        write(out, run.record());
+        out.varint(run.begin());
+        out.varint(run.startMillis());
+    }
+
+    private static Intent.Run run(ByteReader in) {
+        return new Intent.Run(key(in), in.between(1, Long.MAX_VALUE, "begin version"), number(in));
+    }
+
+    static void write(ByteWriter out, Key key) {
+        out.varint(key.bucketId());
+        out.sized(key.bytes());
+    }
+
+    static Key key(ByteReader in) {
+        Key key = new Key(in.intBetween(1, Integer.MAX_VALUE, "bucket"), in.sized("bytes of a key"));
+        Check.argument(
+                !key.bytes().isEmpty() && key.bytes().length() <= Key.MAX_LENGTH,
+                "a key of %d bytes",
+                key.bytes().length());
+        return key;
+    }
+
+    static void write(ByteWriter out, ActionResult result) {
+        write(out, result.existed());
+        out.varint(result.version());
+        write(out, result.number());
+    }
+
+    static ActionResult result(ByteReader in) {
+        return new ActionResult(flag(in), number(in), optional(in));
+    }
+
+    private static void write(ByteWriter out, OptionalLong number) {
+        write(out, number.isPresent());
+        number.ifPresent(out::fixed64);
+    }
+
+    private static OptionalLong optional(ByteReader in) {
+        return flag(in) ? OptionalLong.of(in.fixed64()) : OptionalLong.empty();
+    }
+
+    private static void write(ByteWriter out, boolean flag) {
+        out.varint(flag ? 1 : 0);
+    }
+
+    private static boolean flag(ByteReader in) {
+        return in.between(0, 1, "flag") == 1;
+    }
+
+    private static long number(ByteReader in) {
+        return in.between(0, Long.MAX_VALUE, "number");
+    }
+}

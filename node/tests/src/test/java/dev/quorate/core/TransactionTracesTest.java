@@ -1,0 +1,574 @@
+package dev.quorate.core;
+
+import static dev.quorate.core.ConsensusWorld.A;
+import static dev.quorate.core.ConsensusWorld.B;
+import static dev.quorate.core.ConsensusWorld.C;
+import static dev.quorate.core.ConsensusWorld.D;
+import static dev.quorate.core.ConsensusWorld.E;
+import static dev.quorate.core.TransactionWorld.AGE;
+import static dev.quorate.core.TransactionWorld.TRANSFER;
+import static dev.quorate.core.TransactionWorld.WINDOW;
+import static dev.quorate.core.TransactionWorld.answerOf;
+import static dev.quorate.core.TransactionWorld.delete;
+import static dev.quorate.core.TransactionWorld.failureOf;
+import static dev.quorate.core.TransactionWorld.increment;
+import static dev.quorate.core.TransactionWorld.look;
+import static dev.quorate.core.TransactionWorld.onlyIf;
+import static dev.quorate.core.TransactionWorld.put;
+import static dev.quorate.core.TransactionWorld.textOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.mistakes.Planted;
+import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.ClientTransaction.Action;
+import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.TransactionStep.Begin;
+import dev.quorate.core.operation.TransactionStep.Decide;
+import dev.quorate.core.operation.TransactionStep.Finish;
+import dev.quorate.core.operation.TransactionStep.Lock;
+import dev.quorate.core.operation.TransactionStep.Resolve;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** For each rule of transactions, an order of events in which it matters, and the mistakes that this order must catch. */
+class TransactionTracesTest {
+    private static final String LOGGED = "changes_logged_total";
+
+    /** Less than the first lock timeout. */
+    private static final Duration SHORT = Duration.ofMillis(50);
+
+    enum Mistake {
+        M1_LOCKS_PRECEDE_THE_RECORD(TransactionTracesTest::aLockWaitsForItsRecord),
+        M1_A_RESTART_KEEPS_THE_BEGIN_VERSION(TransactionTracesTest::aCommitIsOnlyForItsOwnRun),
+        M4_A_COMMIT_IGNORES_THE_BEGIN_VERSION(TransactionTracesTest::aCommitIsOnlyForItsOwnRun),
+        M4_A_COMMIT_OVERWRITES_AN_ABORT(TransactionTracesTest::aGetEndsASlowRunAndTheNextOneCommits),
+        M5_SETTLING_SKIPS_THE_ABORT(TransactionTracesTest::aGetEndsASlowRunAndTheNextOneCommits),
+        M4_A_COMMIT_CREATES_THE_RECORD(TransactionTracesTest::aCommitWhoseRecordIsGoneChangesNothing),
+        M2_CHECKS_TAKE_NO_LOCK(TransactionTracesTest::ofTwoTransactionsThatCheckEachOthersKeyOneFails),
+        M10_READS_TAKE_NO_LOCKS(TransactionTracesTest::anAtomicReadSeesAllOfATransferOrNothing),
+        M10_READS_SKIP_THE_COMMIT(TransactionTracesTest::anAtomicReadSeesAllOfATransferOrNothing),
+        M3_A_GET_IGNORES_THE_INTENT(TransactionTracesTest::aGetSeesACommitWhoseKeyIsStillLocked),
+        M11_THE_ANSWER_PRECEDES_RESOLVE(TransactionTracesTest::aGetSeesACommitWhoseKeyIsStillLocked),
+        M3_A_SCAN_IGNORES_THE_INTENT(TransactionTracesTest::soDoesAScan),
+        M3_A_WRITE_IGNORES_THE_INTENT(TransactionTracesTest::aPlainWriteBuildsOnSuchACommit),
+        M3_A_LOCKED_VALUE_EXPIRES(TransactionTracesTest::aCommitOutlivesTheValueThatItReplaces),
+        M3_A_LOCKED_TOMBSTONE_IS_COLLECTED(TransactionTracesTest::aNewKeyIsNotCollectedWhileItIsLocked),
+        M5_RESOLVE_IGNORES_THE_VERSION(TransactionTracesTest::aLateCopyOfALockIsNotApplied),
+        M5_RESOLVE_IGNORES_THE_RUN(TransactionTracesTest::aLateResolveLeavesTheNextTransactionAlone),
+        M5_A_COORDINATOR_DROPS_UNDECIDED_INTENTS(TransactionTracesTest::anAttemptThatGivesUpLeavesItsLocksToAnother),
+        M6_THE_TIMER_ENDS_WITH_THE_REQUEST(TransactionTracesTest::getsWithShortDeadlinesFreeAKey),
+        M6_THE_TIMEOUT_NEVER_GROWS(TransactionTracesTest::aPollingReaderLetsASlowTransactionCommit),
+        M6_LOCKS_STAY_QUEUED(TransactionTracesTest::theLocksOfADeadNodeCostOneTimeout),
+        M6_NO_WOUNDS(TransactionTracesTest::anOlderTransactionDoesNotWaitForAYoungerOne),
+        M7_AN_UNFINISHED_COMMIT_EXPIRES(TransactionTracesTest::aCommitOutlivesTheUsualLifeOfItsRecord),
+        M7_NO_SWEEP(TransactionTracesTest::theSweepEndsWhatADeadCoordinatorHasLeft),
+        M8_A_REFUSAL_SKIPS_THE_RECORD(TransactionTracesTest::aConditionThatTheOwnCommitHasBrokenIsNoFailure),
+        M8_AN_ABORTED_RUN_REPORTS_ITS_REFUSAL(TransactionTracesTest::aRefusalOfAnAbortedRunIsNotReported),
+        M8_A_FAILED_RECORD_RESTARTS(TransactionTracesTest::aFailureIsFinal),
+        M8_AN_ABSENT_RECORD_MEANS_NOTHING_WRITTEN(TransactionTracesTest::withoutItsRecordACommitEndsUnknown),
+        M9_NO_WINDOW(TransactionTracesTest::anAttemptAfterTheEndOfTheRecordIsRefused),
+        M9_A_RESTART_KEEPS_THE_EXPIRY(TransactionTracesTest::aLaterCallWithTheIdOfAnOpenRunGetsAWholeWindow),
+        M9_A_STALE_RUN_IS_SHARED(TransactionTracesTest::aLaterCallWithTheIdOfAnOpenRunGetsAWholeWindow),
+        M6_CLIENTS_CHOOSE_THEIR_AGE(TransactionTracesTest::aStartTimeInThePastWoundsNoEarlierRun),
+        M9_A_RECORD_LIVES_TWO_WINDOWS(TransactionTracesTest::aRequestRunsOnceAlthoughTheTimeGoesBackByAWindow),
+        M12_VOTES_PASS_THE_HOLD(TransactionTracesTest::aHoldDelaysTransactionsAndNoPlainCall),
+        M12_REPAIRS_PASS_THE_HOLD(TransactionTracesTest::aHoldKeepsRepairsOut),
+        M12_A_LAPSED_HOLD_COUNTS(TransactionTracesTest::aHoldThatHasLapsedSaysSo),
+        STEPS_ARE_NOT_HEDGED(TransactionTracesTest::aTransactionGoesAroundAFrozenOwner),
+        A_LOCK_FORGETS_THE_TTL(TransactionTracesTest::aLockJudgesAndSetsExpiries),
+        A_REPEATED_LOCK_IGNORES_THE_EXPIRY(TransactionTracesTest::aRepeatedLockSeesThatItsValueHasExpired),
+        AN_UNLOCKED_VALUE_EXPIRES_UNSEEN(TransactionTracesTest::theFeedReportsAValueThatHasExpiredUnderALock),
+        A_FULL_DISK_REFUSES_ALL_STEPS(TransactionTracesTest::fullDisksTakeAllStepsThatAddNoValue),
+        A_DROPPED_BUCKET_NEVER_ANSWERS(TransactionTracesTest::aCommitIsFinishedAlthoughABucketWasDropped);
+
+        @SuppressWarnings("ImmutableEnumChecker") // The methods have no state.
+        private final Consumer<TransactionTracesTest> trace;
+
+        Mistake(Consumer<TransactionTracesTest> trace) {
+            this.trace = trace;
+        }
+    }
+
+    private final TransactionWorld world = new TransactionWorld();
+
+    @ParameterizedTest
+    @EnumSource
+    @WithMistakes
+    void aTraceCatchesTheMistake(Mistake mistake) {
+        assertThatThrownBy(() -> Planted.during(mistake.name(), () -> mistake.trace.accept(this)))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageMatching("(?is).*expect(ed|ing).*");
+    }
+
+    @Test
+    void aLockWaitsForItsRecord() {
+        Runnable begin = world.park(D, Begin.class);
+        Runnable decide = world.park(D, Decide.class);
+        world.start(D, "t", TRANSFER);
+        assertThat(world.get("x")).isEqualTo("10");
+        begin.run();
+        decide.run();
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void aCommitIsOnlyForItsOwnRun() {
+        Runnable decide = world.park(D, Decide.class);
+        var first = world.commit(D, "t", TRANSFER);
+        assertThat(world.get("x")).isEqualTo("10");
+        Runnable locks = world.park(E, Lock.class);
+        var second = world.commit(E, "t", TRANSFER);
+        decide.run();
+        locks.run();
+        assertThat(answerOf(first)).isEqualTo(answerOf(second));
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void aGetEndsASlowRunAndTheNextOneCommits() {
+        Runnable decide = world.park(D, Decide.class);
+        var transfer = world.commit(D, "t", TRANSFER);
+        assertThat(world.get("x")).isEqualTo("10");
+        decide.run();
+        assertThat(answerOf(transfer).results())
+                .extracting(result -> result.number().orElseThrow())
+                .containsExactly(9L, 11L);
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void aCommitWhoseRecordIsGoneChangesNothing() {
+        Runnable decide = world.park(D, Decide.class);
+        world.start(D, "t", TRANSFER);
+        assertThat(world.get("x")).isEqualTo("10");
+        world.nodes.moveClocks(AGE);
+        decide.run();
+        assertThat(world.get("x", "y")).isEqualTo("10 10");
+    }
+
+    @Test
+    void ofTwoTransactionsThatCheckEachOthersKeyOneFails() {
+        Runnable ofD = world.park(D, Lock.class, "u");
+        Runnable ofE = world.park(E, Lock.class, "v");
+        var first = world.commit(D, "d", onlyIf(Condition.ABSENT, look("v")), put("u", "1"));
+        var second = world.commit(E, "e", onlyIf(Condition.ABSENT, look("u")), put("v", "1"));
+        ofD.run();
+        ofE.run();
+        answerOf(first);
+        assertThat(failureOf(second).details()).containsEntry("action", "0").containsEntry("condition", "if_absent");
+        assertThat(world.get("u", "v")).isEqualTo("1 -");
+    }
+
+    @Test
+    void anAtomicReadSeesAllOfATransferOrNothing() {
+        Runnable lock = world.park(D, Lock.class, "y");
+        var read = world.read(D, look("x"), look("y"));
+        answerOf(world.commit(E, "t", TRANSFER));
+        lock.run();
+        assertThat(textOf(answerOf(read).values())).isEqualTo("9 11");
+    }
+
+    @Test
+    void aGetSeesACommitWhoseKeyIsStillLocked() {
+        Runnable resolve = world.park(D, Resolve.class, "y");
+        var transfer = world.commit(D, "t", TRANSFER);
+        assertThat(transfer).isNotDone();
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+        resolve.run();
+        answerOf(transfer);
+    }
+
+    @Test
+    void soDoesAScan() {
+        world.park(D, Resolve.class, "y");
+        world.start(D, "t", TRANSFER);
+        assertThat(world.scan()).containsExactlyInAnyOrder("9", "11");
+    }
+
+    @Test
+    void aPlainWriteBuildsOnSuchACommit() {
+        world.park(D, Resolve.class, "y");
+        world.start(D, "t", TRANSFER);
+        world.write(increment("y", 5));
+        assertThat(world.get("x", "y")).isEqualTo("9 16");
+    }
+
+    @Test
+    void aCommitOutlivesTheValueThatItReplaces() {
+        world.write(put("y", "10", WINDOW));
+        world.park(D, Resolve.class, "y");
+        world.start(D, "t", put("x", "9"), put("y", "11"));
+        world.nodes.moveClocks(WINDOW);
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void aNewKeyIsNotCollectedWhileItIsLocked() {
+        world.park(D, Resolve.class, "z");
+        world.start(D, "t", put("x", "9"), put("z", "1"));
+        Runnable record = world.nodes.park(message -> message.request() instanceof PeerRequest.Vote vote
+                && world.replica(A).keyspace().isTransactionRecord(vote.key()));
+        world.nodes.pass(WINDOW.multipliedBy(2));
+        IntStream.range(0, 3).forEach(run -> world.nodes.collect());
+        record.run();
+        world.nodes.pass(WINDOW);
+        assertThat(world.get("x", "z")).isEqualTo("9 1");
+    }
+
+    @Test
+    void aLateCopyOfALockIsNotApplied() {
+        Runnable lock = world.park(E, Lock.class, "x");
+        world.park(D, Finish.class);
+        var late = world.commit(E, "t", TRANSFER);
+        var first = world.commit(D, "t", TRANSFER);
+        lock.run();
+        assertThat(answerOf(late)).isEqualTo(answerOf(first));
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void aLateAttemptLeavesNoLock() {
+        Runnable lock = world.park(E, Lock.class, "x");
+        var late = world.commit(E, "t", TRANSFER);
+        answerOf(world.commit(D, "t", TRANSFER));
+        lock.run();
+        answerOf(late);
+        assertThat(world.isLocked("x")).isFalse();
+    }
+
+    @Test
+    void aLateResolveLeavesTheNextTransactionAlone() {
+        Runnable late = world.park(D, Resolve.class);
+        world.start(D, "t", TRANSFER);
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+        world.park(E, Resolve.class, "x");
+        world.start(E, "u", TRANSFER);
+        late.run();
+        assertThat(world.get("x", "y")).isEqualTo("8 12");
+    }
+
+    @Test
+    void anAttemptThatGivesUpLeavesItsLocksToAnother() {
+        world.park(D, Lock.class, "y");
+        world.park(D, Decide.class);
+        Runnable commit = world.park(E, Decide.class);
+        var first = world.afterAMoment(world.send(D, "t", Duration.ofSeconds(2), TRANSFER));
+        var second = world.commit(E, "t", TRANSFER);
+        world.nodes.pass(Duration.ofSeconds(3));
+        commit.run();
+        assertThat(failureOf(first).kind()).isEqualTo(Failure.Kind.OVERLOADED);
+        answerOf(second);
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void getsWithShortDeadlinesFreeAKey() {
+        world.park(D, Decide.class);
+        world.start(D, "t", TRANSFER);
+        assertThat(failureOf(world.afterAMoment(world.sendGet("x", SHORT))).details())
+                .containsKey("waiting");
+        answerOf(world.afterAMoment(world.sendGet("x", SHORT)));
+    }
+
+    @Test
+    void aPollingReaderLetsASlowTransactionCommit() {
+        Runnable decide = world.park(D, Decide.class);
+        var transfer = world.send(D, "t", ConsensusWorld.TIMEOUT, TRANSFER);
+        for (int run = 0; run < 5 && !transfer.isDone(); run++) {
+            world.nodes.pass(SHORT);
+            ClientCalls.begun(world.sendGet("x", ConsensusWorld.TIMEOUT));
+            world.nodes.pass(Duration.ofMillis(300));
+            world.nodes.deliverParked();
+        }
+        answerOf(transfer);
+        decide.run();
+    }
+
+    @Test
+    void theLocksOfADeadNodeCostOneTimeout() {
+        world.park(D, Decide.class);
+        IntStream.range(0, 8)
+                .forEach(
+                        id -> ClientCalls.begun(world.send(D, "dead" + id, ConsensusWorld.TIMEOUT, increment("x", 1))));
+        world.nodes.pass(SHORT);
+        world.nodes.park(message -> message.from().number() == D);
+        var next = world.send(E, "t", ConsensusWorld.TIMEOUT, TRANSFER);
+        world.nodes.pass(Duration.ofMillis(300));
+        answerOf(next);
+    }
+
+    @Test
+    void anOlderTransactionDoesNotWaitForAYoungerOne() {
+        world.park(D, Lock.class);
+        var older = world.commit(D, "older", TRANSFER);
+        world.park(E, Decide.class);
+        world.start(E, "younger", TRANSFER);
+        var again = world.send(B, "older", ConsensusWorld.TIMEOUT, TRANSFER);
+        world.nodes.pass(SHORT);
+        answerOf(again);
+        assertThat(older).isNotDone();
+    }
+
+    @Test
+    void aCommitOutlivesTheUsualLifeOfItsRecord() {
+        world.park(D, Resolve.class, "y");
+        world.start(D, "t", TRANSFER);
+        world.nodes.moveClocks(AGE);
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void theSweepEndsWhatADeadCoordinatorHasLeft() {
+        world.park(D, Resolve.class);
+        world.start(D, "committed", TRANSFER);
+        world.park(D, Decide.class);
+        world.start(D, "pending", put("z", "1"));
+        assertThat(Stream.of("x", "y", "z")).allMatch(world::isLocked);
+        world.nodes.node(D).kill();
+        world.nodes.dropParked();
+        world.nodes.pass(AGE);
+        assertThat(Stream.of("x", "y", "z")).noneMatch(world::isLocked);
+        assertThat(world.get("x", "y", "z")).isEqualTo("9 11 -");
+    }
+
+    @Test
+    void aConditionThatTheOwnCommitHasBrokenIsNoFailure() {
+        Runnable lock = world.park(E, Lock.class);
+        var late = world.commit(E, "t", onlyIf(Condition.ABSENT, put("z", "1")));
+        var first = world.commit(D, "t", onlyIf(Condition.ABSENT, put("z", "1")));
+        lock.run();
+        assertThat(answerOf(late)).isEqualTo(answerOf(first));
+    }
+
+    @Test
+    void aRefusalOfAnAbortedRunIsNotReported() {
+        Runnable decide = world.park(D, Decide.class);
+        var first = world.commit(D, "t", put("x", "9"), onlyIf(Condition.PRESENT, look("z")));
+        assertThat(world.get("x")).isEqualTo("10");
+        world.write(put("z", "1"));
+        decide.run();
+        answerOf(first);
+    }
+
+    @Test
+    void aFailureIsFinal() {
+        Failure first = failureOf(world.commit(D, "t", put("x", "9"), onlyIf(Condition.PRESENT, look("z"))));
+        world.write(put("z", "1"));
+        assertThat(failureOf(world.commit(E, "t", put("x", "9"), onlyIf(Condition.PRESENT, look("z")))))
+                .isEqualTo(first);
+        assertThat(world.get("x")).isEqualTo("10");
+    }
+
+    @Test
+    void withoutItsRecordACommitEndsUnknown() {
+        Runnable decide = world.park(D, Decide.class);
+        var late = world.commit(D, "t", TRANSFER);
+        answerOf(world.commit(E, "t", TRANSFER));
+        world.nodes.moveClocks(AGE);
+        decide.run();
+        assertThat(failureOf(late).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    }
+
+    @Test
+    void anAttemptAfterTheEndOfTheRecordIsRefused() {
+        answerOf(world.commit(D, "t", TRANSFER));
+        world.nodes.moveClocks(AGE);
+        assertThat(failureOf(world.commit(E, "t", TRANSFER)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void aRequestRunsOnceAlthoughTheTimeGoesBackByAWindow() {
+        var first = world.commit(D, "t", TRANSFER);
+        world.nodes.moveClocks(WINDOW.multipliedBy(2));
+        assertThat(answerOf(world.commit(E, "t", TRANSFER))).isEqualTo(answerOf(first));
+        world.nodes.moveClocks(WINDOW.plusSeconds(3).negated());
+        assertThat(answerOf(world.commit(E, "t", TRANSFER))).isEqualTo(answerOf(first));
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void aLaterCallWithTheIdOfAnOpenRunGetsAWholeWindow() {
+        world.park(D, Lock.class);
+        world.start(D, "t", TRANSFER);
+        world.nodes.moveClocks(WINDOW.multipliedBy(3).minusSeconds(3));
+        world.startAgain("t", Duration.ZERO);
+        var first = world.commit(E, "t", TRANSFER);
+        world.nodes.moveClocks(WINDOW.dividedBy(2));
+        assertThat(answerOf(world.commit(E, "t", TRANSFER))).isEqualTo(answerOf(first));
+    }
+
+    @Test
+    void aStartTimeInThePastWoundsNoEarlierRun() {
+        world.park(D, Decide.class);
+        world.start(D, "earlier", TRANSFER);
+        world.startAgain("backdated", WINDOW.dividedBy(2));
+        var backdated = world.send(E, "backdated", ConsensusWorld.TIMEOUT, TRANSFER);
+        world.nodes.pass(SHORT);
+        assertThat(backdated).isNotDone();
+    }
+
+    @Test
+    void anIdIsRefusedWithOtherActions() {
+        answerOf(world.commit(D, "t", TRANSFER));
+        assertThat(failureOf(world.commit(E, "t", put("x", "0"))).details()).containsEntry("field", "request_id");
+        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void aHoldDelaysTransactionsAndNoPlainCall() {
+        hold(AGE);
+        var transfer = world.commit(D, "t", TRANSFER);
+        world.write(put("z", "1"));
+        assertThat(transfer).isNotDone();
+        assertThat(release()).containsOnly(true);
+        world.nodes.pass(Duration.ofSeconds(3));
+        answerOf(transfer);
+    }
+
+    @Test
+    void aHoldKeepsRepairsOut() {
+        List<PeerRequest.Vote> missed = new ArrayList<>();
+        world.nodes.refuse(message ->
+                message.to().number() == C && message.request() instanceof PeerRequest.Vote vote && missed.add(vote));
+        answerOf(world.commit(D, "t", TRANSFER));
+        PeerRequest.Vote last = missed.stream()
+                .filter(vote -> world.replica(C).keyspace().isTransactionRecord(vote.key()))
+                .reduce((one, next) -> next)
+                .orElseThrow();
+        hold(AGE);
+        PeerRequest repair = PeerRequest.Replicate.of(
+                last.key(),
+                last.object(),
+                PeerRequest.Cause.READ_REPAIR,
+                world.replica(C).node().ring().state().version().packed());
+        world.nodes.router(C).onPeerRequest(new NodeId(A), repair, AGE, reply -> {});
+        world.nodes.pass(SHORT);
+        assertThat(release()).containsOnly(true);
+    }
+
+    @Test
+    void aHoldThatHasLapsedSaysSo() {
+        hold(Duration.ofSeconds(1));
+        var transfer = world.commit(D, "t", TRANSFER);
+        world.nodes.pass(Duration.ofSeconds(3));
+        answerOf(transfer);
+        assertThat(release()).contains(false);
+    }
+
+    @Test
+    void aTransactionGoesAroundAFrozenOwner() {
+        world.nodes.park(message -> message.to().number() == A || message.from().number() == A);
+        var transfer = world.commit(D, "t", TRANSFER);
+        world.nodes.pass(Duration.ofSeconds(1));
+        answerOf(transfer);
+    }
+
+    @Test
+    void aLockJudgesAndSetsExpiries() {
+        answerOf(world.commit(D, "t", put("z", "1", WINDOW)));
+        answerOf(world.commit(D, "u", onlyIf(Condition.PRESENT, look("z"))));
+        world.nodes.moveClocks(WINDOW);
+        assertThat(failureOf(world.commit(D, "v", onlyIf(Condition.PRESENT, look("z"))))
+                        .kind())
+                .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+    }
+
+    @Test
+    void aRepeatedLockSeesThatItsValueHasExpired() {
+        world.write(put("z", "1", Duration.ofSeconds(3)));
+        world.park(D, Decide.class);
+        world.start(D, "t", onlyIf(Condition.PRESENT, look("z")), put("x", "9"));
+        world.nodes.moveClocks(Duration.ofSeconds(3));
+        assertThat(failureOf(world.commit(E, "t", onlyIf(Condition.PRESENT, look("z")), put("x", "9")))
+                        .kind())
+                .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+    }
+
+    @Test
+    void theFeedReportsAValueThatHasExpiredUnderALock() {
+        LocalReplica owner = world.replica(A);
+        world.changeBuckets(all -> {
+            Bucket bucket = all.named(Bucket.DEFAULT_NAME);
+            return all.with(bucket.withFeed(bucket.feed()
+                    .withRetention(1000, owner.node().ring().state().version(), owner.nowSeconds())));
+        });
+        world.nodes.pass(Duration.ofSeconds(3));
+        world.write(put("z", "1", WINDOW));
+        Runnable resolve = world.park(D, Resolve.class);
+        world.start(D, "t", onlyIf(Condition.PRESENT, look("z")));
+        // The value has not expired for the owner that will unlock it.
+        world.nodes.node(B).clockAhead = WINDOW;
+        world.nodes.pass(Duration.ofSeconds(2));
+        long loggedBefore = world.nodes.node(B).count(LOGGED);
+        resolve.run();
+        world.nodes.pass(WINDOW.plusSeconds(3));
+        assertThat(world.nodes.node(B).count(LOGGED)).isGreaterThan(loggedBefore);
+    }
+
+    @Test
+    void fullDisksTakeAllStepsThatAddNoValue() {
+        Runnable decide = world.park(D, Decide.class);
+        var transfer = world.commit(D, "t", TRANSFER);
+        world.nodes.nodes().forEach(node -> node.storage.fill(true));
+        decide.run();
+        answerOf(transfer);
+        assertThat(failureOf(world.commit(D, "u", TRANSFER)).kind()).isEqualTo(Failure.Kind.STORAGE_FULL);
+        answerOf(world.commit(D, "v", delete("x"), onlyIf(Condition.PRESENT, look("y"))));
+        assertThat(textOf(answerOf(world.read(D, look("x"), look("y"))).values()))
+                .isEqualTo("- 11");
+    }
+
+    @Test
+    void aCommitIsFinishedAlthoughABucketWasDropped() {
+        world.changeBuckets(all -> all.with(new Bucket(
+                        "other",
+                        all.nextId(),
+                        3,
+                        2,
+                        2,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Mode.STRICT,
+                        Mode.STRICT,
+                        Bucket.Repair.ASYNC,
+                        Bytes.EMPTY)
+                .withType(BucketType.LINEARIZABLE, 1)));
+        Runnable decide = world.park(D, Decide.class);
+        var transfer =
+                world.commit(D, "t", increment("x", -1), new Action("other", Bytes.utf8("z"), Condition.ABSENT, null));
+        world.changeBuckets(all -> all.without(all.named("other").id()));
+        decide.run();
+        answerOf(transfer);
+        assertThat(world.get("x")).isEqualTo("9");
+    }
+
+    private void hold(Duration limit) {
+        world.nodes.nodes().forEach(node -> node.core().holdTransactions("snapshot", limit));
+    }
+
+    /** By node, whether it has stored no record meanwhile. */
+    private List<Boolean> release() {
+        return world.nodes.nodes().stream()
+                .map(node -> node.core()
+                        .releaseTransactions("snapshot")
+                        .toCompletableFuture()
+                        .getNow(null))
+                .toList();
+    }
+}

@@ -1,0 +1,220 @@
+package dev.quorate.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientTransaction;
+import dev.quorate.core.operation.ClientTransaction.Action;
+import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Mutation;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.TransactionStep;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.Feature;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link ConsensusWorld} whose keys x and y hold 10 each. A, B and C own all keys and records, so each step of a transaction at D or E is a message that a test
+ * can park.
+ */
+final class TransactionWorld {
+    static final Duration WINDOW = Duration.ofSeconds(10);
+
+    /** Longer than a record lives. */
+    static final Duration AGE = Duration.ofSeconds(35);
+
+    static final Action[] TRANSFER = {increment("x", -1), increment("y", 1)};
+
+    private static final Duration MOMENT = Duration.ofMillis(600);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    final ConsensusWorld nodes = new ConsensusWorld(
+            3,
+            Feature.LATEST_LEVEL,
+            new LifecycleConfig(
+                    WINDOW.multipliedBy(2),
+                    Duration.ofHours(1),
+                    SECOND,
+                    Duration.ofSeconds(8),
+                    Duration.ofDays(1),
+                    SECOND.multipliedBy(2)));
+
+    private final Map<String, Long> startMillisById = new HashMap<>();
+
+    TransactionWorld() {
+        write(put("x", "10"));
+        write(put("y", "10"));
+    }
+
+    static Action put(String key, String value) {
+        return put(key, value, null);
+    }
+
+    static Action put(String key, String value, @Nullable Duration life) {
+        return action(key, ClientTransaction.write("", Bytes.utf8(key), Bytes.utf8(value), null, life, null));
+    }
+
+    static Action delete(String key) {
+        return action(key, ClientTransaction.write("", Bytes.utf8(key), null, null, null, null));
+    }
+
+    static Action increment(String key, long amount) {
+        return action(
+                key, ClientTransaction.write("", Bytes.utf8(key), null, new Mutation.Increment(amount), null, null));
+    }
+
+    static Action look(String key) {
+        return action(key, null);
+    }
+
+    static Action onlyIf(Condition condition, Action action) {
+        return new Action(action.bucket(), action.key(), condition, action.write());
+    }
+
+    private static Action action(String key, @Nullable ClientWrite write) {
+        return new Action("", Bytes.utf8(key), Condition.NONE, write);
+    }
+
+    /** Calls with the same id are attempts of one request. */
+    CompletableFuture<Result<TransactionAnswer>> commit(int node, String id, Action... actions) {
+        return afterAMoment(send(node, id, ConsensusWorld.TIMEOUT, actions));
+    }
+
+    /** As {@link #commit}, for a call whose answer does not matter. */
+    void start(int node, String id, Action... actions) {
+        ClientCalls.begun(commit(node, id, actions));
+    }
+
+    /** The next attempts with this id belong to a new call, which has begun so long ago. */
+    void startAgain(String id, Duration ago) {
+        startMillisById.put(id, replica(ConsensusWorld.A).lifetimes().nowMillis() - ago.toMillis());
+    }
+
+    /** No time passes. */
+    CompletableFuture<Result<TransactionAnswer>> send(int node, String id, Duration timeout, Action... actions) {
+        long startMillis = startMillisById.computeIfAbsent(
+                id, first -> replica(node).lifetimes().nowMillis());
+        return nodes.router(node)
+                .transact(new ClientTransaction(List.of(actions), false, "", Bytes.utf8(id), startMillis), timeout)
+                .toCompletableFuture();
+    }
+
+    CompletableFuture<Result<TransactionAnswer>> read(int node, Action... keys) {
+        return afterAMoment(nodes.router(node)
+                .transact(ClientTransaction.reading(List.of(keys)), ConsensusWorld.TIMEOUT)
+                .toCompletableFuture());
+    }
+
+    /** As a plain call. */
+    void write(Action action) {
+        answerOf(afterAMoment(nodes.router(ConsensusWorld.A)
+                .write(Objects.requireNonNull(action.write()), null)
+                .toCompletableFuture()));
+    }
+
+    CompletableFuture<Result<ClientAnswer>> sendGet(String key, Duration timeout) {
+        ClientGet get = new ClientGet(
+                "", Bytes.utf8(key), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null, null);
+        return nodes.router(ConsensusWorld.A).get(get, timeout).toCompletableFuture();
+    }
+
+    /** The values, with spaces between them, and a dash for an absent key. */
+    String get(String... keys) {
+        return textOf(Stream.of(keys)
+                .map(key -> answerOf(afterAMoment(sendGet(key, ConsensusWorld.TIMEOUT))))
+                .toList());
+    }
+
+    static String textOf(List<ClientAnswer> answers) {
+        return answers.stream()
+                .map(answer -> answer.siblings().isEmpty()
+                        ? "-"
+                        : ClientCalls.texts(answer).get(0))
+                .collect(Collectors.joining(" "));
+    }
+
+    List<String> scan() {
+        var page = nodes.router(ConsensusWorld.A)
+                .scan(ConsensusWorld.scanOf(Consistency.DEFAULT, Bytes.EMPTY), ConsensusWorld.TIMEOUT);
+        return answerOf(afterAMoment(page.toCompletableFuture())).keys().stream()
+                .map(key -> key.siblings().get(0).value().utf8())
+                .toList();
+    }
+
+    /** At any owner. It does not end the intent, as a get would. */
+    boolean isLocked(String key) {
+        return answerOf(afterAMoment(nodes.router(ConsensusWorld.A)
+                        .inspect("", Bytes.utf8(key), null)
+                        .toCompletableFuture()))
+                .stream()
+                .anyMatch(owner -> owner.intent() != null);
+    }
+
+    /** Running the result delivers those steps of the node, and lets later ones pass. */
+    Runnable park(int from, Class<? extends TransactionStep> kind) {
+        return park(from, take -> kind.isInstance(take.step()));
+    }
+
+    Runnable park(int from, Class<? extends TransactionStep> kind, String key) {
+        return park(
+                from,
+                take -> kind.isInstance(take.step())
+                        && take.key().bytes().utf8().equals(key));
+    }
+
+    private Runnable park(int from, Predicate<PeerRequest.TakeStep> which) {
+        return nodes.park(message -> message.isRequest()
+                && message.from().number() == from
+                && message.request() instanceof PeerRequest.TakeStep take
+                && which.test(take));
+    }
+
+    void changeBuckets(UnaryOperator<BucketCatalog> change) {
+        BucketCatalog now = replica(ConsensusWorld.A)
+                .node()
+                .ring()
+                .state()
+                .buckets()
+                .or(replica(ConsensusWorld.A).keyspace().buckets());
+        nodes.change(edit -> edit.buckets(change.apply(now)), 1, 2, 3, 4, 5);
+    }
+
+    LocalReplica replica(int node) {
+        return nodes.node(node).core().shard().replica();
+    }
+
+    <T> CompletableFuture<T> afterAMoment(CompletableFuture<T> call) {
+        nodes.pass(MOMENT);
+        return call;
+    }
+
+    static <T> T answerOf(CompletableFuture<Result<T>> call) {
+        assertThat(call.getNow(null)).isInstanceOf(Result.Answered.class);
+        return ((Result.Answered<T>) call.join()).answer();
+    }
+
+    static <T> Failure failureOf(CompletableFuture<Result<T>> call) {
+        assertThat(call.getNow(null)).isInstanceOf(Result.Failed.class);
+        return ((Result.Failed<T>) call.join()).failure();
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorate.simulation;
+
+import static dev.quorate.core.Seeds.runsAllSeeds;
+import static dev.quorate.core.Seeds.simulatedSeeds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.simulation.check.TransactionHistory;
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.plan.TransactionPlans;
+import dev.quorate.simulation.workload.BankWorkload;
+import dev.quorate.simulation.world.Subject;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Transactions are strictly serializable under all faults, and a restored bank has its total. */
+@Tag("full")
+class TransactionSimulationTest {
+    private static final int SEEDS = 42;
+
+    enum Mistake {
+        M2_CHECKS_TAKE_NO_LOCK,
+
+        M4_A_COMMIT_OVERWRITES_AN_ABORT,
+
+        M12_NOTHING_IS_HELD,
+        M12_A_PART_IS_CUT_BEFORE_ALL_HOLD,
+        M12_A_NODE_RELEASES_AT_ITS_OWN_CUT
+    }
+
+    @Test
+    void noSeedHasAViolation() {
+        Sweep sweep = new Sweep();
+        for (long seed : simulatedSeeds(SEEDS)) {
+            RunReport report = Simulation.run(TransactionPlans.plan(seed), new Subject());
+            assertThat(report.violations())
+                    .as(new SimCommand.OfTransactions().replay(report.plan()))
+                    .isEmpty();
+            sweep.add(report);
+        }
+        if (runsAllSeeds()) {
+            for (String counter : List.of(
+                    "transactions_committed_total",
+                    "transactions_failed_total",
+                    "transactions_swept_total",
+                    "transaction_wounds_total",
+                    "transaction_lock_timeouts_total",
+                    "sim_transaction_hedges_total",
+                    "sim_transaction_late_attempts_total")) {
+                assertThat(sweep.counter(counter)).as(counter).isPositive();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @WithMistakes
+    void generatedSeedsCatchAPlantedMistake(Mistake mistake) {
+        long found = CatchingSeeds.of(TransactionSimulationTest.class)
+                .find(
+                        mistake.name(),
+                        seed -> !Collections.disjoint(
+                                Mistaken.run(planFor(mistake, seed), mistake).invariants(),
+                                Set.of(TransactionHistory.SERIALIZABLE, BankWorkload.TOTAL)));
+
+        assertThat(Simulation.run(planFor(mistake, found), new Subject()).violations())
+                .as("seed %d without the mistake", found)
+                .isEmpty();
+    }
+
+    /** Every third plan has snapshots. */
+    private static Plan planFor(Mistake mistake, long seed) {
+        return TransactionPlans.plan(mistake.name().startsWith("M12") ? 3 * seed : seed);
+    }
+}
