@@ -30,6 +30,7 @@ final class TransactionCalls {
     private final SimRandom random;
     private final String user;
     private long requests;
+    private int openRequests;
 
     TransactionCalls(Stage stage, String user) {
         this.stage = stage;
@@ -47,6 +48,13 @@ final class TransactionCalls {
 
     void read(List<ClientTransaction.Action> actions, Consumer<Result<TransactionAnswer>> then) {
         new Request(ClientTransaction.reading(actions), then).start();
+    }
+
+    /** For a probe of availability. If its reads overlapped, they would themselves overload the keys of slow disks. */
+    void ifIdle(Runnable call) {
+        if (openRequests == 0) {
+            call.run();
+        }
     }
 
     private int anyMachine() {
@@ -68,6 +76,7 @@ final class TransactionCalls {
 
         void start() {
             stage.calls().countOperation();
+            openRequests++;
             attempt();
             if (attemptsLeft > 0 && random.chance(0.3)) {
                 stage.calls().later(random.betweenByMagnitude(MILLI / 10, 200 * MILLI), () -> {
@@ -135,6 +144,7 @@ final class TransactionCalls {
 
         private void conclude(Result<TransactionAnswer> result) {
             outcome = result;
+            openRequests--;
             stage.calls()
                     .met("transactions_"
                             + result.match(

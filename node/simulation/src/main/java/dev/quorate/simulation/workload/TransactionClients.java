@@ -112,7 +112,8 @@ final class TransactionClients implements Workload.Clients {
             stage.await(
                     "an atomic read after healing",
                     () -> set.readAtRest,
-                    () -> set.readAtomically(set.allKeys(), values -> set.readAtRest = true));
+                    () -> transactions.ifIdle(
+                            () -> set.readAtomically(set.allKeys(), values -> set.readAtRest = true)));
         }
         Duration clockDifference =
                 cluster.deployment().expires() ? Duration.ofMillis(2 * Deployment.SKEW_MILLIS) : Duration.ofDays(7);

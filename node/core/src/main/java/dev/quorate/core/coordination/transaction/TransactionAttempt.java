@@ -53,6 +53,9 @@ final class TransactionAttempt {
     private static final int MIN_LOCK_TIMEOUT_MILLIS = 100;
     private static final int MAX_LOCK_TIMEOUT_MILLIS = 1_000;
 
+    /** A run holds its locks for some rounds, and may first have to settle other locks. Begin shows what two rounds take. */
+    private static final int LOCK_TIMEOUT_IN_BEGINS = 8;
+
     private enum Phase {
         BEGINNING,
         LOCKING,
@@ -78,6 +81,7 @@ final class TransactionAttempt {
     private Phase phase = Phase.BEGINNING;
     private @Nullable Locks locks;
     private @Nullable Failure lastObstacle;
+    private long beginSentNanos;
     private boolean answered;
 
     TransactionAttempt(
@@ -96,6 +100,7 @@ final class TransactionAttempt {
     /** The record is chosen before any lock is sent (transactions.md M1). */
     void begin() {
         phase = Phase.BEGINNING;
+        beginSentNanos = node.clock().nanos();
         Begin begin = new Begin(transaction.startMillis(), transaction.digest(), transaction.addsValue());
         coordinator.steps.send(transaction.record(), begin, deadlineNanos, () -> !answered, this::begun);
     }
@@ -260,9 +265,13 @@ final class TransactionAttempt {
 
         Locks(TransactionRecord pending) {
             this.run = pending.run(transaction.record());
+            // On slow disks or lines, the requests that wait would otherwise abort each other's first runs, and none
+            // would commit.
+            long beginMillis = (node.clock().nanos() - beginSentNanos) / 1_000_000;
+            long firstMillis = Math.max(MIN_LOCK_TIMEOUT_MILLIS, LOCK_TIMEOUT_IN_BEGINS * beginMillis);
             // Otherwise a polling reader would abort a slow transaction for ever.
-            this.timeoutMillis = Math.min(
-                    MAX_LOCK_TIMEOUT_MILLIS, MIN_LOCK_TIMEOUT_MILLIS << Math.min(pending.restarts(), Byte.SIZE));
+            this.timeoutMillis =
+                    (int) Math.min(MAX_LOCK_TIMEOUT_MILLIS, firstMillis << Math.min(pending.restarts(), Byte.SIZE));
         }
 
         void take() {
