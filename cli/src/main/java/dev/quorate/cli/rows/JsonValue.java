@@ -27,7 +27,7 @@ record JsonValue(JsonToken kind, String text) {
     /** No item of DynamoDB, at 400 KB, has more. */
     private static final int MOST_MEMBERS = 250_000;
 
-    private static final Pattern COLUMN = Pattern.compile(" at line \\d+ column (\\d+)");
+    private static final Pattern COLUMN = Pattern.compile(" at line (\\d+) column (\\d+)");
 
     /** The members of an object or the elements of an array, which has no names. */
     record Members(List<String> names, List<JsonValue> values) {
@@ -196,12 +196,14 @@ record JsonValue(JsonToken kind, String text) {
         if (malformed instanceof EOFException || !column.find()) {
             return "invalid JSON: the line ends before the object does";
         }
-        int at = Math.min(json.length(), Integer.parseInt(column.group(1)));
+        int line = Integer.parseInt(column.group(1));
+        String text = json.split("\n", -1)[line - 1];
+        int at = Math.min(text.length(), Integer.parseInt(column.group(2)));
         String why = message.contains("setStrictness")
                 ? "JSON has double quotes, and no comments, trailing commas or NaN"
                 : message.substring(0, column.start());
-        return "invalid JSON near column " + at + ", "
-                + BadRowException.quote(json.substring(Math.max(0, at - 12), Math.min(json.length(), at + 12))) + ": "
+        return "invalid JSON near " + (line == 1 ? "" : "line " + line + ", ") + "column " + at + ", "
+                + BadRowException.quote(text.substring(Math.max(0, at - 12), Math.min(text.length(), at + 12))) + ": "
                 + why;
     }
 }

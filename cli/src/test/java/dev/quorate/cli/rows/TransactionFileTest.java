@@ -8,6 +8,7 @@ import com.google.protobuf.TextFormat;
 import dev.quorate.proto.kv.v1.TransactWriteRequest.Action;
 import java.nio.charset.Charset;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,5 +72,11 @@ class TransactionFileTest {
         assertThat(TransactionFile.read(
                         "claim.json", ByteString.copyFrom("\ufeff" + text, Charset.forName(encoding)), "users"))
                 .isEqualTo(read(text));
+    }
+
+    @Test
+    void invalidJsonIsNamedByItsLine() {
+        assertThatThrownBy(() -> read("{\"actions\": [\n{\"op\": \"delete\", \"key\": \"a\"},\n{\"op\": delete}]}"))
+                .hasMessageContainingAll("line 3, column", "delete}");
     }
 }
