@@ -8,6 +8,8 @@ import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.TransactGetResponse;
+import dev.quorate.proto.kv.v1.TransactWriteResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.sdk.attempts.Attempt;
 import dev.quorate.sdk.attempts.Attempts;
@@ -99,6 +101,20 @@ final class AttemptExchange extends Exchange {
     protected void queried(NodeConnection from, QueryResponse response) {
         if (call.attempts.answered(attempt)) {
             call.queried(from, response);
+        }
+    }
+
+    @Override
+    protected void committed(NodeConnection from, TransactWriteResponse response) {
+        if (call.attempts.answered(attempt)) {
+            call.committed(response);
+        }
+    }
+
+    @Override
+    protected void gotAtomically(NodeConnection from, TransactGetResponse response) {
+        if (call.attempts.answered(attempt)) {
+            call.gotAtomically(response);
         }
     }
 

@@ -91,6 +91,15 @@ public final class Bucket<T> {
         return new Bucket<>(engine, new ValueShape<>(name(), shape.codec(), shape.resolver(), TypeDemand.LINEARIZABLE));
     }
 
+    /** A key of this bucket, for {@link QuorateClient#transaction} and {@link QuorateClient#transactGet}. It sends nothing. */
+    public Item<T> item(String key) {
+        return new Item<>(shape, ByteString.copyFrom(utf8(key)));
+    }
+
+    public Item<T> item(byte[] key) {
+        return new Item<>(shape, ByteString.copyFrom(requireNonNull(key, "key")));
+    }
+
     // ---- Blocking ----
 
     /** What the key holds; an absent key is an answer, not an error. */

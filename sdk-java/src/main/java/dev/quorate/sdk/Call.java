@@ -9,6 +9,8 @@ import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.TransactGetResponse;
+import dev.quorate.proto.kv.v1.TransactWriteResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.sdk.attempts.AttemptHistory;
 import dev.quorate.sdk.attempts.AttemptWindows;
@@ -148,7 +150,8 @@ abstract class Call<A> implements Runnable {
     /** As of the last {@link #locate}. */
     CallKind callKind() {
         return switch (kind()) {
-            case GET, QUERY -> CallKind.READ;
+            case GET, QUERY, TRANSACT_GET -> CallKind.READ;
+            case TRANSACT_WRITE -> CallKind.TRANSACTION;
             case SCAN, CHANGES -> CallKind.LONG_READ;
             case PUT, DELETE, INCREMENT, UPDATE_SET -> CallKind.ofWrite(type());
         };
@@ -298,6 +301,14 @@ abstract class Call<A> implements Runnable {
         throw new IllegalStateException("a " + kind() + " was answered as a query");
     }
 
+    protected void committed(TransactWriteResponse response) {
+        throw new IllegalStateException("a " + kind() + " was answered as a transaction");
+    }
+
+    protected void gotAtomically(TransactGetResponse response) {
+        throw new IllegalStateException("a " + kind() + " was answered as an atomic read");
+    }
+
     protected void incremented(NodeConnection from, IncrementResponse response) {
         throw new IllegalStateException("a " + kind() + " was answered as an increment");
     }
@@ -366,8 +377,8 @@ abstract class Call<A> implements Runnable {
 
     RequestListener.Operation operation() {
         return switch (kind()) {
-            case GET, QUERY -> RequestListener.Operation.GET;
-            case PUT, INCREMENT, UPDATE_SET -> RequestListener.Operation.PUT;
+            case GET, QUERY, TRANSACT_GET -> RequestListener.Operation.GET;
+            case PUT, INCREMENT, UPDATE_SET, TRANSACT_WRITE -> RequestListener.Operation.PUT;
             case DELETE -> RequestListener.Operation.DELETE;
             // A new constant would break the exhaustive switches in existing listeners.
             case SCAN, CHANGES ->

@@ -54,6 +54,19 @@ public final class Partition<T> {
         return key(sortKey, ReadOptions.DEFAULT);
     }
 
+    /** A key of this partition, for {@link QuorateClient#transaction} and {@link QuorateClient#transactGet}. It blocks only while the client does not know the bucket yet. */
+    public Item<T> item(long sortKey) {
+        return item(SortKey.of(sortKey));
+    }
+
+    public Item<T> item(String sortKey) {
+        return item(SortKey.of(sortKey));
+    }
+
+    public Item<T> item(SortKey sortKey) {
+        return bucket.item(keys.knownOrAwaited().key(requireNonNull(sortKey, "sortKey")));
+    }
+
     // ---- One sort key ----
 
     public Versioned<T> get(long sortKey) {

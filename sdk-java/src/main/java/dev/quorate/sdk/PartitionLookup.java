@@ -36,6 +36,12 @@ final class PartitionLookup {
         return keysWith(separator);
     }
 
+    /** Waits only if the separator is unknown, so a callback may call it after any earlier call of the bucket. */
+    PartitionKeys knownOrAwaited() {
+        Byte known = knownSeparator();
+        return known == null ? await(null) : keysWith(known);
+    }
+
     <A> CompletableFuture<A> then(@Nullable Duration timeout, Function<PartitionKeys, CompletableFuture<A>> call) {
         return then(timeout, 0, call);
     }

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,31 @@ public final class QuorateClient implements AutoCloseable {
     /** A bucket of sets, maps or counters, whose concurrent changes merge. */
     public <T> MergedBucket<T> bucket(String name, MergedType<T> type) {
         return new MergedBucket<>(engine, checkName(name), requireNonNull(type, "type"), writer);
+    }
+
+    /** Begins a list of actions on keys of linearizable buckets, which {@link Transaction#commit} applies all at one moment, or not at all. */
+    public Transaction transaction() {
+        return new Transaction(engine);
+    }
+
+    /** Reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much as a write. Needs cluster level 11. */
+    public ItemValues transactGet(Item<?>... items) {
+        return transactGet(List.of(requireNonNull(items, "items")), null);
+    }
+
+    /** @param timeout null for the client's */
+    public ItemValues transactGet(List<? extends Item<?>> items, @Nullable Duration timeout) {
+        Waiting waiting = new Waiting(engine);
+        waiting.refuseLoopThread();
+        return waiting.await(
+                TransactGetCall.start(engine, List.copyOf(requireNonNull(items, "items")), timeout, true),
+                timeout,
+                false);
+    }
+
+    /** @param timeout null for the client's */
+    public CompletableFuture<ItemValues> transactGetAsync(List<? extends Item<?>> items, @Nullable Duration timeout) {
+        return TransactGetCall.start(engine, List.copyOf(requireNonNull(items, "items")), timeout, false);
     }
 
     /** Below this bound the nodes decide; a name as long as a message would end the stream, and all calls on it. */

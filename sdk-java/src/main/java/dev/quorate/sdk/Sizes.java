@@ -2,6 +2,8 @@ package dev.quorate.sdk;
 
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.sdk.QuorateException.Reason;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,25 @@ final class Sizes {
     /** Nodes give out contexts of up to 8 KiB. */
     private static final int CONTEXT_BYTES = 64 << 10;
 
+    /** Of a message, less room for what each attempt adds. */
+    private static final int MAX_TRANSACTION_BYTES = (4 << 20) - 128;
+
     private Sizes() {}
+
+    /** Of the actions up to this one. */
+    static void checkTransaction(int action, long bytes) {
+        if (bytes > MAX_TRANSACTION_BYTES) {
+            throw new QuorateException(
+                    Reason.REQUEST_INVALID,
+                    "Action %s: the transaction has %s bytes up to here, and may have %s; nothing was sent. Split it"
+                            .formatted(action, bytes, MAX_TRANSACTION_BYTES),
+                    false,
+                    false,
+                    List.of(),
+                    Map.of("action", Integer.toString(action)),
+                    null);
+        }
+    }
 
     static void checkKey(byte[] key) {
         check("key", key.length, KEY_BYTES, Reason.KEY_TOO_LARGE);

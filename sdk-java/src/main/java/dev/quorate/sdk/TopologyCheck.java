@@ -18,6 +18,7 @@ final class TopologyCheck {
     static final int CHANGES_LEVEL = 7;
     static final int EXACT_EXPIRY_LEVEL = 8;
     static final int QUERY_LEVEL = 8;
+    static final int TRANSACTIONS_LEVEL = 11;
 
     private record Request(Node node, boolean wasConnected, long sentAtNanos) {}
 

@@ -347,7 +347,11 @@ public final class Attempts<N extends Target> {
         if (!close(attempt)) {
             return;
         }
-        if (attempt.isHedge) {
+        if (driver.kind() == CallKind.TRANSACTION && RetryPolicy.isFinalForTransaction(failure)) {
+            note(attempt, failure);
+            history.dispelDoubt();
+            finish();
+        } else if (attempt.isHedge) {
             hedgeFailed(attempt, failure, nowNanos);
         } else {
             mainFailed(attempt, failure, nowNanos);
@@ -697,7 +701,7 @@ public final class Attempts<N extends Target> {
                 + patienceNanos()
                 + Math.max(attempt.node.roundTripNanos(), windows == null ? 0 : windows.waitNanos());
         // Any other node would forward a linearizable write to the same coordinator.
-        if ((driver.kind().isWrite() && driver.isLinearizable())
+        if ((driver.kind().isWrite() && driver.kind() != CallKind.TRANSACTION && driver.isLinearizable())
                 || !hedge.isAvailable()
                 || !allowances.has(Once.SECOND_OPINION)
                 || nowNanos - overdueNanos < 0

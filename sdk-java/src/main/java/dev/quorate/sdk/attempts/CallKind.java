@@ -12,6 +12,8 @@ public enum CallKind {
     CONDITIONAL,
     /** A conditional write of a lease, which reads its key after an unknown outcome and has no time to lose. */
     LEASE,
+    /** Its attempts share one record in the cluster, so it takes effect once wherever they go. */
+    TRANSACTION,
     /** Any other linearizable write. Another owner can only confirm it. */
     LINEARIZABLE,
     /** A write of the types latest and set. Each attempt has a window of time, so none can undo the caller's next write (rules.md T5, N9). */
@@ -36,7 +38,7 @@ public enum CallKind {
 
     /** Whether a second attempt can do no harm while the first is still open, whichever is applied first. */
     boolean mayBeHedged() {
-        return !isWrite() || this == CONDITIONAL || this == LEASE;
+        return !isWrite() || this == CONDITIONAL || this == LEASE || this == TRANSACTION;
     }
 
     /** Whether it may go to another node after an attempt has ended with an unknown outcome. */

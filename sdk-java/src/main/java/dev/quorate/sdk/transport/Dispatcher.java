@@ -158,7 +158,7 @@ final class Dispatcher {
             if (exchange == null || full) {
                 break;
             }
-            if (exchange.kind().isPage()) {
+            if (exchange.kind().isUnary()) {
                 sendAsCall(exchange, nowNanos);
                 continue;
             }

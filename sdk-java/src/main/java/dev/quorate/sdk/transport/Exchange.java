@@ -8,6 +8,8 @@ import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.TransactGetResponse;
+import dev.quorate.proto.kv.v1.TransactWriteResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.attempts.SendLimit;
@@ -27,11 +29,13 @@ public abstract class Exchange {
         INCREMENT,
         UPDATE_SET,
         CHANGES,
-        QUERY;
+        QUERY,
+        TRANSACT_WRITE,
+        TRANSACT_GET;
 
-        /** A page is always a call of its own: the pipeline has no such operation. */
-        public boolean isPage() {
-            return this == QUERY || this == SCAN || this == CHANGES;
+        /** Pages and transactions are always calls of their own: the pipeline has no such operations. */
+        public boolean isUnary() {
+            return this == QUERY || this == SCAN || this == CHANGES || this == TRANSACT_WRITE || this == TRANSACT_GET;
         }
     }
 
@@ -74,9 +78,9 @@ public abstract class Exchange {
     /** Whether it must not wait for other calls, as those of a lease. */
     protected abstract boolean isUrgent();
 
-    /** A page may wait at its node for long, so it does not count either. */
+    /** A page or a transaction may wait at its node for long, so it does not count either. */
     final boolean bypassesLimit() {
-        return isUrgent() || kind().isPage();
+        return isUrgent() || kind().isUnary();
     }
 
     /** Of the whole operation, on the loop's clock. */
@@ -96,6 +100,10 @@ public abstract class Exchange {
     protected abstract void changed(NodeConnection from, ChangesResponse response);
 
     protected abstract void queried(NodeConnection from, QueryResponse response);
+
+    protected abstract void committed(NodeConnection from, TransactWriteResponse response);
+
+    protected abstract void gotAtomically(NodeConnection from, TransactGetResponse response);
 
     protected abstract void incremented(NodeConnection from, IncrementResponse response);
 

@@ -209,7 +209,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             case DELETE -> operation.setDelete((DeleteRequest) request);
             case INCREMENT -> operation.setIncrement((IncrementRequest) request);
             case UPDATE_SET -> operation.setUpdateSet((UpdateSetRequest) request);
-            case SCAN, CHANGES, QUERY -> throw new IllegalStateException("a page is no operation of a pipeline");
+            case SCAN, CHANGES, QUERY, TRANSACT_WRITE, TRANSACT_GET ->
+                throw new IllegalStateException("a " + exchange.kind() + " is no operation of a pipeline");
         }
         return operation;
     }

@@ -15,6 +15,10 @@ import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.TransactGetRequest;
+import dev.quorate.proto.kv.v1.TransactGetResponse;
+import dev.quorate.proto.kv.v1.TransactWriteRequest;
+import dev.quorate.proto.kv.v1.TransactWriteResponse;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.sdk.attempts.Failure;
@@ -27,7 +31,7 @@ import io.grpc.Status;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one operation as a unary gRPC call: each page of a scan, a query or a feed, and every operation if the client does not pipeline. */
+/** Sends one operation as a unary gRPC call: each page of a scan, a query or a feed, each transaction, and every operation if the client does not pipeline. */
 final class UnaryCall {
     private final NodeConnection connection;
     private final Dispatcher dispatcher;
@@ -56,6 +60,14 @@ final class UnaryCall {
                 start(channel, KvServiceGrpc.getChangesMethod(), (ChangesRequest) exchange.request(), nowNanos);
             case SCAN -> start(channel, KvServiceGrpc.getScanMethod(), (ScanRequest) exchange.request(), nowNanos);
             case QUERY -> start(channel, KvServiceGrpc.getQueryMethod(), (QueryRequest) exchange.request(), nowNanos);
+            case TRANSACT_WRITE ->
+                start(
+                        channel,
+                        KvServiceGrpc.getTransactWriteMethod(),
+                        (TransactWriteRequest) exchange.request(),
+                        nowNanos);
+            case TRANSACT_GET ->
+                start(channel, KvServiceGrpc.getTransactGetMethod(), (TransactGetRequest) exchange.request(), nowNanos);
         }
     }
 
@@ -90,8 +102,8 @@ final class UnaryCall {
     private void ended(Status status, Metadata trailers, @Nullable Object response) {
         dispatcher.callEnded();
         long nowNanos = connection.nanos();
-        // The time of a page would make the node look slow to gets and puts.
-        boolean timed = !exchange.kind().isPage();
+        // The time of a page or a transaction would make the node look slow to gets and puts.
+        boolean timed = !exchange.kind().isUnary();
         if (!status.isOk() || response == null) {
             Failure failure = Failures.ofCall(status, trailers, connection.node(), connection.address(), boot);
             if (failure.kind() == Failure.Kind.ANSWERED) {
@@ -118,6 +130,8 @@ final class UnaryCall {
             case CHANGES -> exchange.changed(connection, (ChangesResponse) response);
             case SCAN -> exchange.scanned(connection, (ScanResponse) response);
             case QUERY -> exchange.queried(connection, (QueryResponse) response);
+            case TRANSACT_WRITE -> exchange.committed(connection, (TransactWriteResponse) response);
+            case TRANSACT_GET -> exchange.gotAtomically(connection, (TransactGetResponse) response);
         }
     }
 }

@@ -11,6 +11,8 @@ import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.TransactGetResponse;
+import dev.quorate.proto.kv.v1.TransactWriteResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.sdk.attempts.Failure;
 import java.util.ArrayList;
@@ -142,6 +144,12 @@ class OutboxTest {
 
             @Override
             protected void queried(NodeConnection from, QueryResponse response) {}
+
+            @Override
+            protected void committed(NodeConnection from, TransactWriteResponse response) {}
+
+            @Override
+            protected void gotAtomically(NodeConnection from, TransactGetResponse response) {}
 
             @Override
             protected void changed(NodeConnection from, ChangesResponse response) {}
