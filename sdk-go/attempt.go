@@ -42,6 +42,8 @@ type attempt struct {
 	list           *attemptList
 	earlier, later *attempt
 	holdNumber     uint64
+	// began is the start of its call.
+	began time.Time
 	// outlived is true once the attempt has stayed in the queue beyond a connection.
 	outlived bool
 	// windows is nil unless the attempt may write a latest value or a set.

@@ -54,6 +54,7 @@ type call struct {
 
 	// deadline is a plain time, because a context of its own would cost as much as the rest of a get.
 	deadline time.Time
+	began    time.Time
 	halfTime time.Time
 	// size is that of the request in bytes.
 	size     int
@@ -70,6 +71,8 @@ type call struct {
 	renewed bool
 	// unsettled is the first failure after which the write may have been applied.
 	unsettled *Error
+	// refusal is a failure that holds for all attempts of a transaction: none has written or will write.
+	refusal *Error
 	// pinnedTo is the only start of a node that may still get the write. It is nil if any may.
 	pinnedTo *bootID
 	// windows is nil unless the call may write a latest value or a set.
@@ -93,9 +96,9 @@ func run[R proto.Message](ctx context.Context, c *call) (R, error) {
 }
 
 func (c *call) do(ctx context.Context) (proto.Message, error) {
-	began := time.Now()
+	c.began = time.Now()
 	c.deadline = c.client.deadline(ctx)
-	c.halfTime = began.Add(c.deadline.Sub(began) / 2)
+	c.halfTime = c.began.Add(c.deadline.Sub(c.began) / 2)
 	if err := c.prepare(ctx); err != nil {
 		return nil, c.finalError(ctx, err)
 	}
@@ -138,7 +141,7 @@ func (c *call) prepare(ctx context.Context) *Error {
 	if !utf8.ValidString(c.bucket) {
 		return newError(ReasonRequestInvalid, "the bucket name %q is not UTF-8; see 'kvctl bucket ls'", c.bucket)
 	}
-	if c.size = proto.Size(c.request); c.size > maxRequestBytes {
+	if c.size = proto.Size(c.request); c.size > maxRequestBytes && !isTransaction(c.request) {
 		return newError(ReasonValueTooLarge, "the request has %d bytes; nodes take at most 1 MiB", c.size)
 	}
 	needed, feature := levelFor(c.request)
@@ -184,6 +187,9 @@ func (c *call) recordFailure(result outcome) {
 		c.tried = map[*node]tries{}
 	}
 	c.tried[result.node] = tries{count: c.tried[result.node].count + 1, unreachable: failure.unreachable()}
+	if isCommit(c.request) {
+		c.recordCommitFailure(result)
+	}
 	if isWrite(c.request) && failure.mayHaveApplied() && !c.isUnappliedRepetition(result.err) {
 		c.unsettled = cmp.Or(c.unsettled, result.err)
 		c.request = withNextAttempt(c.request)
@@ -195,6 +201,16 @@ func (c *call) recordFailure(result outcome) {
 		// A node refuses such a retry only if the first attempt was refused. With more attempts, another
 		// one may have been applied, and so may a hedge that the first attempt has lost to.
 		c.unsettled = nil
+	}
+}
+
+func (c *call) recordCommitFailure(result outcome) {
+	switch err := result.err; {
+	case c.refusal != nil:
+	case err.hasReason(ReasonPreconditionFailed) || err.hasReason(ReasonRequestInvalid) && err.Details["action"] != "":
+		c.refusal, c.unsettled = err, nil
+	case result.failure().mayHaveApplied():
+		c.unsettled = cmp.Or(c.unsettled, err)
 	}
 }
 
@@ -293,7 +309,7 @@ func (c *call) pause(delay time.Duration) time.Duration {
 // finalError returns the error for the caller. It is a copy, because many calls share the error of
 // a lost connection.
 func (c *call) finalError(ctx context.Context, last *Error) *Error {
-	final := *cmp.Or(c.unsettled, last)
+	final := *cmp.Or(c.refusal, c.unsettled, last)
 	// What a node has said tells the caller more than that the deadline has passed.
 	if end := c.client.interruption(ctx); end != nil && !end.hasReason(ReasonDeadline) {
 		final = *end

@@ -33,6 +33,9 @@ const (
 	OperationUpdateSet Operation = "update_set"
 	// OperationQuery is one page of a query. Its key is the prefix.
 	OperationQuery Operation = "query"
+	// OperationTransactWrite and OperationTransactGet have the bucket and the key of their first item.
+	OperationTransactWrite Operation = "transact_write"
+	OperationTransactGet   Operation = "transact_get"
 )
 
 // CallInfo describes a call that has ended.
@@ -65,6 +68,10 @@ func operationOf(request proto.Message) Operation {
 		return OperationUpdateSet
 	case *kvpb.QueryRequest:
 		return OperationQuery
+	case *kvpb.TransactWriteRequest:
+		return OperationTransactWrite
+	case *kvpb.TransactGetRequest:
+		return OperationTransactGet
 	}
 	return ""
 }

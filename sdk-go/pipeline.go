@@ -22,6 +22,9 @@ const (
 	queryMethod    = "/quorate.kv.v1.KvService/Query"
 	changesMethod  = "/quorate.kv.v1.KvService/Changes"
 	topologyMethod = "/quorate.kv.v1.TopologyService/GetTopology"
+
+	transactWriteMethod = "/quorate.kv.v1.KvService/TransactWrite"
+	transactGetMethod   = "/quorate.kv.v1.KvService/TransactGet"
 )
 
 // streamTimeouts limit the silence of a stream. Keepalive pings cannot do that behind a proxy, which
@@ -160,6 +163,14 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 		a.becomeOverdueAsRead(roundTrip)
 		p.invoke(p.lastID, a, queryMethod, &kvpb.QueryResponse{})
 		return true
+	case *kvpb.TransactWriteRequest:
+		a.becomeOverdueAsRead(roundTrip)
+		p.invoke(p.lastID, a, transactWriteMethod, &kvpb.TransactWriteResponse{})
+		return true
+	case *kvpb.TransactGetRequest:
+		a.becomeOverdueAsRead(roundTrip)
+		p.invoke(p.lastID, a, transactGetMethod, &kvpb.TransactGetResponse{})
+		return true
 	case *kvpb.ChangesRequest:
 		p.invoke(p.lastID, a, changesMethod, &kvpb.ChangesResponse{})
 		return true
@@ -255,6 +266,10 @@ func (p *pipeline) ping() {
 
 // invoke starts a unary call, and does not wait for it.
 func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.Message) {
+	request := a.request
+	if commit, ok := request.(*kvpb.TransactWriteRequest); ok {
+		request = withStartTime(commit, p.nodeMillis(), time.Since(a.began))
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.expectAnswer()
@@ -266,7 +281,7 @@ func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.M
 	p.unaryCalls.Go(func() {
 		ctx, cancel := context.WithDeadline(p.ctx, a.deadline)
 		defer cancel()
-		err := p.channel.Invoke(ctx, method, a.request, response)
+		err := p.channel.Invoke(ctx, method, request, response)
 
 		p.mu.Lock()
 		defer p.mu.Unlock()

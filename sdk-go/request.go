@@ -21,6 +21,9 @@ const exactExpiryLevel = 8
 // queryLevel is the cluster level from which buckets can have a separator.
 const queryLevel = 8
 
+// transactionsLevel is the cluster level from which nodes run transactions.
+const transactionsLevel = 11
+
 // writeRequest is the request of a put, a delete, an increment or a change of a set.
 type writeRequest interface {
 	proto.Message
@@ -46,10 +49,23 @@ func isWrite(request proto.Message) bool {
 	return ok
 }
 
+func isTransaction(request proto.Message) bool {
+	_, reads := request.(*kvpb.TransactGetRequest)
+	return reads || isCommit(request)
+}
+
+// isCommit reports whether the request is a transaction that writes. It is hedged and repeated like a read,
+// since all its attempts share one record in the cluster.
+func isCommit(request proto.Message) bool {
+	_, ok := request.(*kvpb.TransactWriteRequest)
+	return ok
+}
+
 // isUnary reports whether the request needs a call of its own, because streams cannot carry it.
 func isUnary(request proto.Message) bool {
 	switch request.(type) {
-	case *kvpb.ChangesRequest, *kvpb.ScanRequest, *kvpb.QueryRequest, *kvpb.GetTopologyRequest:
+	case *kvpb.ChangesRequest, *kvpb.ScanRequest, *kvpb.QueryRequest, *kvpb.GetTopologyRequest,
+		*kvpb.TransactWriteRequest, *kvpb.TransactGetRequest:
 		return true
 	}
 	return false
@@ -86,6 +102,8 @@ func levelFor(request proto.Message) (level uint32, feature string) {
 		return changesLevel, "watches"
 	case *kvpb.QueryRequest:
 		return queryLevel, "queries"
+	case *kvpb.TransactWriteRequest, *kvpb.TransactGetRequest:
+		return transactionsLevel, "transactions"
 	}
 	return 0, ""
 }

@@ -67,6 +67,9 @@ func (r *round) await(ctx context.Context, alarm <-chan struct{}, delay time.Dur
 	defer timer.Stop()
 
 	for r.first != nil || r.hedge != nil {
+		if c.refusal != nil {
+			return r.abandon(c.refusal)
+		}
 		select {
 		case <-r.first.ended():
 			if r.first.outcome.err == nil {
@@ -106,6 +109,7 @@ func (c *call) launch(n *node, request proto.Message) *attempt {
 	a := newAttempt(n, request, c.deadline, c.pinnedTo)
 	a.windows, a.departure, a.needsProof = c.windows, c.departure, c.needsProof()
 	a.halfTime, a.size, a.bypassesLimit = c.halfTime, c.size, c.ofLease || isUnary(request)
+	a.began = c.began
 	n.send(a)
 	return a
 }

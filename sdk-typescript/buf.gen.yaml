@@ -17,6 +17,10 @@ inputs:
       - quorate.kv.v1.ChangesRequest
       - quorate.kv.v1.ScanResponse
       - quorate.kv.v1.ChangesResponse
+      - quorate.kv.v1.TransactGetRequest
+      - quorate.kv.v1.TransactGetResponse
+      - quorate.kv.v1.TransactWriteRequest
+      - quorate.kv.v1.TransactWriteResponse
 plugins:
   - local: node_modules/.bin/protoc-gen-ts_proto
     out: .

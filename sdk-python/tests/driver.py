@@ -167,6 +167,26 @@ async def on_partition(partition: Any, step: dict[str, Any]) -> dict[str, Any]:
     return {}
 
 
+async def transact(client: Any, step: dict[str, Any]) -> dict[str, Any]:
+    def place(part: dict[str, Any]) -> tuple[Any, Any]:
+        bucket = client.bucket(part.get("bucket", step["bucket"]), CODECS[step["codec"]])
+        return (bucket.partition(part["partition"]), part["sortKey"]) if "partition" in part else (bucket, part["key"])
+
+    timeout = step["timeout"] / 1000
+    if step["op"] == "transactGet":
+        seen = await call(client.transact_get, map(place, step["actions"]), timeout=timeout)
+        return {"values": [each.value for each in seen], "version": str(seen[0].version)}
+    transaction = client.transaction()
+    for action in step["actions"]:
+        options = options_of(action) | ({"if_present": True} if "ifPresent" in action else {})
+        options |= {"if_version": int(action["ifVersion"])} if "ifVersion" in action else {}
+        operands = [action["value"]] if "value" in action else [int(action["by"])] if "by" in action else []
+        getattr(transaction, action["op"])(*place(action), *operands, **options)
+    results = await call(transaction.commit, timeout=timeout, request_id=step.get("requestId"))
+    numbers = [str(each.number) for each in results if each.number is not None]
+    return {"existed": [each.existed for each in results], "numbers": numbers, "version": str(results[0].version)}
+
+
 async def perform(step: dict[str, Any]) -> dict[str, Any]:
     if step["op"] == "connect":
         connect(step)
@@ -178,6 +198,8 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
     match step["op"]:
         case "close":
             await call(client.close)
+        case "transact" | "transactGet":
+            return await transact(client, step)
         case "rotateToken":
             client.rotate_token(step["token"])
         case "heard":

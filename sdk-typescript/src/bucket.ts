@@ -34,6 +34,7 @@ import type { IncrementResult, WriteResult } from './results.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
 import { Store } from './store.js';
+import type { Item } from './transaction.js';
 import { Versioned } from './versioned.js';
 import type { WatchPage } from './watch.js';
 
@@ -381,6 +382,17 @@ export class Bucket<T, K extends Key = string> {
   watch(prefix: K | string = '', options: WatchOptions = {}): AsyncGenerator<WatchPage<T>, never> {
     const checked = checkedWatchOptions(options);
     return watch(this.store.session, this.scope(prefix, checked), this.codec, checked);
+  }
+
+  /** @internal */
+  item(key: Key): Item<T> {
+    const keyBytes = encodeKey(key);
+    return {
+      bucket: this.name,
+      codec: this.codec,
+      shown: keyBytes.toString(),
+      locate: () => Promise.resolve(keyBytes),
+    };
   }
 
   private readScope(key: K, options: Options): Scope {

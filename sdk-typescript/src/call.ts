@@ -5,6 +5,7 @@ import { interrupted, QuorateError } from './errors.js';
 import {
   isCompareAndSet,
   isMutation,
+  isTransaction,
   isUnary,
   isWrite,
   numbered,
@@ -40,6 +41,7 @@ const BUDGET_POLL_MILLIS = 100;
 const TYPES_LEVEL = 6;
 const CHANGES_LEVEL = 7;
 const QUERY_LEVEL = 8;
+const TRANSACTIONS_LEVEL = 11;
 
 /** What a call needs from its client. */
 export interface CallHost {
@@ -100,6 +102,8 @@ export class Call<R extends Request> {
   /** The number of attempts that may have been applied, and the failure of the first one. */
   private uncertainAttempts = 0;
   private uncertainFailure: QuorateError | undefined;
+  /** A failure that holds for all attempts of a transaction. */
+  private refusal: QuorateError | undefined;
   private pinnedBoot: bigint | undefined;
   private windows: Windows | undefined;
 
@@ -122,7 +126,7 @@ export class Call<R extends Request> {
     const { host, scope } = this;
     this.checkSize();
     // A client whose calls are all refused for the level would never hear of an upgrade, so it asks again.
-    const lacksLevel = this.lacksTypes() || this.lacksChanges() || this.lacksQueries();
+    const lacksLevel = this.lacksTypes() || this.lacksChanges() || this.lacksQueries() || this.lacksTransactions();
     if ((!host.ring.epoch && this.request.kind !== 'topology') || lacksLevel || this.queriesNewBucket()) {
       await host.discover(scope).catch((error: QuorateError) => this.fail(error));
     }
@@ -157,7 +161,7 @@ export class Call<R extends Request> {
   }
 
   private checkSize(): void {
-    if (this.bytes > MAX_REQUEST_BYTES) {
+    if (this.bytes > MAX_REQUEST_BYTES && !isTransaction(this.request)) {
       this.fail(
         new QuorateError('VALUE_TOO_LARGE', `key and value have ${this.bytes} bytes; nodes take at most 1 MiB`),
       );
@@ -174,6 +178,10 @@ export class Call<R extends Request> {
 
   private lacksQueries(): boolean {
     return this.request.kind === 'query' && this.host.ring.level < QUERY_LEVEL;
+  }
+
+  private lacksTransactions(): boolean {
+    return isTransaction(this.request) && this.host.ring.level < TRANSACTIONS_LEVEL;
   }
 
   /** If the ring shows no separator, the bucket was probably created since. */
@@ -194,6 +202,10 @@ export class Call<R extends Request> {
     }
     if (this.lacksQueries()) {
       const message = `queries need cluster level ${QUERY_LEVEL}; run 'kvctl cluster upgrade'`;
+      this.fail(new QuorateError('NOT_BUILT', message));
+    }
+    if (this.lacksTransactions()) {
+      const message = `transactions need cluster level ${TRANSACTIONS_LEVEL}; run 'kvctl cluster upgrade'`;
       this.fail(new QuorateError('NOT_BUILT', message));
     }
     if (this.host.ring.level < 3 && (options.ttl || options.touch || options.ifCurrent)) {
@@ -293,9 +305,24 @@ export class Call<R extends Request> {
     const isNewest = attempt === this.open.at(-1) && !this.cancelPause;
     this.open.splice(this.open.indexOf(attempt), 1);
     const failure = this.recordFailure(attempt, error);
+    if (this.endsTransaction(error)) return this.refused(error);
     // A hedge that fails is retried like any attempt, because the first one may never get an answer.
     if (this.over) this.proceed(undefined);
     else if (isNewest) this.retry(attempt.node, failure, this.windows?.missed(error) ?? false);
+  }
+
+  /** Whether the failure holds for all attempts of a transaction: none has written or will write. */
+  private endsTransaction({ reason, details }: QuorateError): boolean {
+    if (this.request.kind !== 'transact_write') return false;
+    return reason === 'PRECONDITION_FAILED' || (reason === 'REQUEST_INVALID' && 'action' in details);
+  }
+
+  private refused(error: QuorateError): void {
+    this.over = true;
+    this.refusal = error;
+    this.cancelPause?.();
+    for (const attempt of this.open) release(attempt);
+    this.settle?.(undefined);
   }
 
   /** Turns to a better node if there is one, and the rules allow it. */
@@ -404,10 +431,10 @@ export class Call<R extends Request> {
     this.concluded ||= !error.retryable;
     const unapplied = this.isUnappliedRepetition(error);
     if (!unapplied || this.lastFailure?.reason !== 'PRECONDITION_FAILED') this.lastFailure = error;
-    if (isWrite(this.request) && mayHaveApplied(failure) && !unapplied) {
+    if ((isWrite(this.request) || this.request.kind === 'transact_write') && mayHaveApplied(failure) && !unapplied) {
       this.uncertainAttempts++;
       this.uncertainFailure ??= error;
-      if (!this.mayRepeatAnywhere()) this.pinnedBoot = boot;
+      if (isWrite(this.request) && !this.mayRepeatAnywhere()) this.pinnedBoot = boot;
     }
     // A linearizable retry is refused only if the first attempt was. With more attempts, another may have been applied.
     // After a hedge, either attempt may have been refused because the other one was applied.
@@ -494,12 +521,12 @@ export class Call<R extends Request> {
 
   private fail(last: QuorateError): never {
     const { signal } = this.scope.options;
-    let error = this.uncertainFailure ?? last;
+    let error = this.refusal ?? this.uncertainFailure ?? last;
     if (this.host.closed) error = new QuorateError('CLIENT_CLOSED', 'the client is closed');
     else if (signal?.aborted) error = interrupted(signal);
 
     error.key = this.scope.key;
-    error.outcomeUnknown = this.uncertainFailure !== undefined;
+    error.outcomeUnknown = !this.refusal && this.uncertainFailure !== undefined;
     if (error.outcomeUnknown) error.message += '; the write may have been applied';
     throw error;
   }

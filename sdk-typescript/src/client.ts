@@ -3,6 +3,7 @@ import { type Codec, type Merged, text } from './codecs.js';
 import type { Counters } from './counters.js';
 import { Session } from './session.js';
 import { checkedSettings, type Settings } from './settings.js';
+import { type ItemPair, type ItemValues, transactGet, type TransactGetOptions, Transaction } from './transaction.js';
 
 /**
  * The connection to a cluster. Make one for the whole program. It connects at its first call, learns all nodes from
@@ -41,6 +42,27 @@ export class Client {
     }
     name ||= 'default';
     return codec ? new Bucket(this.session, name, codec) : new Bucket(this.session, name, text);
+  }
+
+  /**
+   * Begins a list of actions on keys of linearizable buckets, which its `commit` applies all at one moment, or not at all.
+   *
+   * @example
+   * await client.transaction().put(users, '17', 'Ann').put(emails, 'ann@example.com', '17', { ifAbsent: true }).commit();
+   */
+  transaction(): Transaction {
+    return new Transaction(this.session);
+  }
+
+  /**
+   * Reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much as a write.
+   *
+   * @param items Each is a bucket and a key, or a partition and a sort key.
+   * @example
+   * const [ann, bob] = await client.transactGet([[accounts, 'ann'], [accounts, 'bob']]);
+   */
+  transactGet<const I extends readonly ItemPair[]>(items: I, options: TransactGetOptions = {}): Promise<ItemValues<I>> {
+    return transactGet(this.session, items, options) as Promise<ItemValues<I>>;
   }
 
   /**

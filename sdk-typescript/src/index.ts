@@ -20,5 +20,13 @@ export { Partition, type PartitionPage } from './partition.js';
 export type { Reason } from './reasons.js';
 export type { IncrementResult, Report, WriteResult } from './results.js';
 export type { Settings } from './settings.js';
+export {
+  type ActionOptions,
+  type ActionResult,
+  type CommitOptions,
+  type Condition,
+  type TransactGetOptions,
+  Transaction,
+} from './transaction.js';
 export { type EntryJson, type PartitionEntry, Versioned } from './versioned.js';
 export type { WatchPage } from './watch.js';

@@ -4,10 +4,11 @@ import { isThenable } from './values.js';
 
 /**
  * A read or write that has ended. An update appears as its get and its put, and a query as its pages, with the prefix
- * as their key. The pages of scans and watches are not reported.
+ * as their key. A transaction has the bucket and key of its first item. The pages of scans and watches are not reported.
  */
 export interface CallEvent {
-  readonly operation: 'get' | 'put' | 'delete' | 'increment' | 'update_set' | 'query';
+  readonly operation:
+    'get' | 'put' | 'delete' | 'increment' | 'update_set' | 'query' | 'transact_write' | 'transact_get';
   readonly bucket: string;
   /** The key as text, in which bytes that are not UTF-8 appear as U+FFFD. */
   readonly key: string;

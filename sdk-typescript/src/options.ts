@@ -106,7 +106,7 @@ export interface WatchOptions {
 
 const MODES = ['strict', 'sloppy'] as const;
 const CONSISTENCIES = ['one', 'quorum', 'all', 'local_quorum'] as const;
-const MAX_TTL_MILLIS = 1e12;
+export const MAX_TTL_MILLIS = 1e12;
 const MAX_HOLDER_BYTES = 256;
 const WRITE_OPTIONS = ['ttl', 'keepTtl', 'ensureTtl', 'context', 'ifAbsent', 'ifCurrent'] as const;
 const SPELL_CHECKED = ['consistency', 'timeout', 'signal', ...WRITE_OPTIONS];

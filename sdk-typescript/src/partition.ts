@@ -19,6 +19,7 @@ import {
 import { encodeBound, encodeName, encodeSortKey, encodeText, PartitionKeys } from './partition-keys.js';
 import type { WriteResult } from './results.js';
 import type { Store } from './store.js';
+import type { Item } from './transaction.js';
 import { type PartitionEntry, type Versioned, withSortKey } from './versioned.js';
 
 const DEFAULT_PAGE_LIMIT = 100;
@@ -50,6 +51,7 @@ export interface PartitionHost<T> {
     update(key: Key, change: (value: T | undefined) => T | Deletion, options: Options): Promise<T | undefined>;
     increment(key: Key, by: number, options: Options): Promise<number>;
     members(key: Key, options: Options): Promise<T[]>;
+    item(key: Key): Item<T>;
   };
 }
 
@@ -230,6 +232,12 @@ export class Partition<T, S extends SortKey = SortKey> {
     for await (const entry of new Query(store, newScope(keys.key(prefix), range), codec, range)) {
       yield withSortKey(entry, keys.sortKey(entry.keyBytes) as Listed<S>);
     }
+  }
+
+  /** @internal */
+  item(sortKey: SortKey): Item<T> {
+    const stored = encodeSortKey(sortKey);
+    return { ...this.host.bucket.item(stored), locate: async (options) => (await this.keys(options)).key(stored) };
   }
 
   /** Returns the whole key, and a checked copy of the options. */

@@ -8,6 +8,8 @@ export const EMPTY: Buffer = Buffer.alloc(0);
 /** Stands for the context that a listing with `keysOnly` has not fetched. An empty one would mean an absent key. */
 export const KEYS_ONLY_CONTEXT: Buffer = Buffer.from('keys-only');
 const ITEM_HEADER_BYTES = 4;
+/** For the tags and lengths of an action, its numbers and its expiry. */
+const ACTION_FIELD_BYTES = 56;
 
 export type WriteRequest =
   | { readonly kind: 'put'; readonly message: Required<kv.PutRequest> }
@@ -21,8 +23,14 @@ export type MutationRequest =
 /** These requests travel in batches on a node's Pipeline stream. */
 export type KeyRequest = { readonly kind: 'get'; readonly message: kv.GetRequest } | WriteRequest | MutationRequest;
 
+/** These are hedged and repeated like reads, since all attempts of a transaction share one record in the cluster. */
+export type TransactionRequest =
+  | { readonly kind: 'transact_write'; readonly message: kv.TransactWriteRequest }
+  | { readonly kind: 'transact_get'; readonly message: kv.TransactGetRequest };
+
 /** A listener hears of these requests. */
-export type ReportedRequest = KeyRequest | { readonly kind: 'query'; readonly message: kv.QueryRequest };
+export type ReportedRequest =
+  KeyRequest | TransactionRequest | { readonly kind: 'query'; readonly message: kv.QueryRequest };
 
 export type Request =
   | ReportedRequest
@@ -36,6 +44,8 @@ export type ResponseTo<R extends Request> = {
   delete: kv.DeleteResponse;
   increment: kv.IncrementResponse;
   update_set: kv.UpdateSetResponse;
+  transact_write: kv.TransactWriteResponse;
+  transact_get: kv.TransactGetResponse;
   query: kv.QueryResponse;
   scan: kv.ScanResponse;
   changes: kv.ChangesResponse;
@@ -51,6 +61,10 @@ export function isWrite(request: Request): request is WriteRequest | MutationReq
 /** Returns whether the request is a call of its own, beside the Pipeline stream. */
 export function isUnary(request: Request): boolean {
   return request.kind !== 'get' && !isWrite(request);
+}
+
+export function isTransaction(request: Request): request is TransactionRequest {
+  return request.kind === 'transact_write' || request.kind === 'transact_get';
 }
 
 export function isMutation(request: Request): request is MutationRequest {
@@ -106,6 +120,10 @@ export function payloadBytes({ kind, message }: Request): number {
       );
       return message.bucket.length + message.key.length + itemBytes;
     }
+    case 'transact_write':
+      return message.actions.reduce((sum, action) => sum + partBytes(action), 0);
+    case 'transact_get':
+      return message.items.reduce((sum, item) => sum + partBytes(item), 0);
     case 'query':
       return [message.bucket, message.prefix, message.start, message.end, message.after].reduce(
         (sum, field) => sum + field.length,
@@ -118,6 +136,11 @@ export function payloadBytes({ kind, message }: Request): number {
     case 'topology':
       return 0;
   }
+}
+
+/** Returns the most that an action or an item adds to the request of a transaction. */
+export function partBytes({ bucket, key, put }: { bucket: string; key: Uint8Array; put?: Uint8Array }): number {
+  return ACTION_FIELD_BYTES + Buffer.byteLength(bucket) + key.length + (put?.length ?? 0);
 }
 
 export function toDuration(millis: number): Duration {

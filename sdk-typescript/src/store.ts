@@ -283,7 +283,7 @@ export class Store implements SharedWriter {
     return { consistency: CONSISTENCIES[majority], mode: Mode.STRICT, blockingRepair: false };
   }
 
-  private send<R extends ReportedRequest>(scope: Scope, request: R, rules?: RetryRules): Promise<ResponseTo<R>> {
+  send<R extends ReportedRequest>(scope: Scope, request: R, rules?: RetryRules): Promise<ResponseTo<R>> {
     return this.run(scope, request.kind, new Call(this.session, scope, request, rules));
   }
 

@@ -56,6 +56,10 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   times?: number;
   apart?: boolean;
   parts?: boolean;
+  actions: Step[];
+  ifPresent?: boolean;
+  ifVersion?: string;
+  requestId?: string;
   add?: string[];
   remove?: string[];
   assign?: Record<string, string | null>;
@@ -232,6 +236,29 @@ async function onPartition(partition: Partition<unknown>, step: Step): Promise<o
   }
 }
 
+async function transact(client: Client, step: Step): Promise<object> {
+  const { timeout, requestId } = step;
+  const places = step.actions.map(({ bucket = step.bucket, key, partition, sortKey }) => {
+    const keys = bucketOf({ ...step, bucket });
+    return partition === undefined ? ([keys, key] as const) : ([keys.partition(partition), sortKey] as const);
+  });
+  if (step.op === 'transactGet') {
+    const seen = await client.transactGet(places, { timeout });
+    return { values: seen.map(({ value }) => value ?? null), version: String(seen[0]!.version ?? 0n) };
+  }
+  const transaction = client.transaction();
+  for (const [index, { op, value, by, ttl, ifAbsent, ifPresent, ifVersion }] of step.actions.entries()) {
+    const [keys, key] = places[index]!;
+    const condition = ifVersion ? { ifVersion: BigInt(ifVersion) } : { ifAbsent: !!ifAbsent, ifPresent: !!ifPresent };
+    if (op === 'put') transaction.put(keys, key, value, { ...condition, ttl });
+    else if (op === 'increment') transaction.increment(keys, key, BigInt(by!), { ...condition, ttl });
+    else transaction[op as 'check' | 'delete'](keys, key, condition);
+  }
+  const results = await transaction.commit({ timeout, requestId });
+  const numbers = results.flatMap(({ number }) => (number === undefined ? [] : [String(number)]));
+  return { existed: results.map(({ existed }) => existed), numbers, version: String(results[0]!.version) };
+}
+
 async function perform(step: Step): Promise<object | void> {
   if (step.op === 'connect') return connect(step);
   if (step.partition !== undefined && step.op !== 'close')
@@ -241,6 +268,9 @@ async function perform(step: Step): Promise<object | void> {
   switch (step.op) {
     case 'close':
       return client.close();
+    case 'transact':
+    case 'transactGet':
+      return transact(client, step);
     case 'rotateToken':
       return client.rotateToken(step.token!);
     case 'heard': {

@@ -28,6 +28,10 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 			return result{"value": nil}, err
 		}
 		return result{"value": value}, nil
+	case "transact":
+		return commit(ctx, s, codec)
+	case "transactGet":
+		return transactGet(ctx, s, codec)
 	case "read":
 		return read(ctx, s, bucket)
 	case "put":

@@ -59,6 +59,10 @@ type step struct {
 		Start, End, After json.RawMessage
 	}
 
+	Actions              []step
+	IfPresent            bool
+	IfVersion, RequestID string
+
 	Cursor   string
 	Existing bool
 	NewLoop  bool

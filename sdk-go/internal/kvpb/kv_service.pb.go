@@ -2028,6 +2028,198 @@ func (x *PipelineResponse) GetBacklog() bool {
 	return false
 }
 
+type TransactWriteRequest struct {
+	state         protoimpl.MessageState         `protogen:"open.v1"`
+	Actions       []*TransactWriteRequest_Action `protobuf:"bytes,1,rep,name=actions,proto3" json:"actions,omitempty"`
+	RequestId     []byte                         `protobuf:"bytes,2,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
+	StartTime     *timestamppb.Timestamp         `protobuf:"bytes,3,opt,name=start_time,json=startTime,proto3" json:"start_time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransactWriteRequest) Reset() {
+	*x = TransactWriteRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransactWriteRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransactWriteRequest) ProtoMessage() {}
+
+func (x *TransactWriteRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransactWriteRequest.ProtoReflect.Descriptor instead.
+func (*TransactWriteRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *TransactWriteRequest) GetActions() []*TransactWriteRequest_Action {
+	if x != nil {
+		return x.Actions
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest) GetRequestId() []byte {
+	if x != nil {
+		return x.RequestId
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest) GetStartTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.StartTime
+	}
+	return nil
+}
+
+type TransactWriteResponse struct {
+	state         protoimpl.MessageState          `protogen:"open.v1"`
+	Results       []*TransactWriteResponse_Result `protobuf:"bytes,1,rep,name=results,proto3" json:"results,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransactWriteResponse) Reset() {
+	*x = TransactWriteResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransactWriteResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransactWriteResponse) ProtoMessage() {}
+
+func (x *TransactWriteResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransactWriteResponse.ProtoReflect.Descriptor instead.
+func (*TransactWriteResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *TransactWriteResponse) GetResults() []*TransactWriteResponse_Result {
+	if x != nil {
+		return x.Results
+	}
+	return nil
+}
+
+type TransactGetRequest struct {
+	state         protoimpl.MessageState     `protogen:"open.v1"`
+	Items         []*TransactGetRequest_Item `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransactGetRequest) Reset() {
+	*x = TransactGetRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransactGetRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransactGetRequest) ProtoMessage() {}
+
+func (x *TransactGetRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransactGetRequest.ProtoReflect.Descriptor instead.
+func (*TransactGetRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *TransactGetRequest) GetItems() []*TransactGetRequest_Item {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+type TransactGetResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Responses     []*GetResponse         `protobuf:"bytes,1,rep,name=responses,proto3" json:"responses,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransactGetResponse) Reset() {
+	*x = TransactGetResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransactGetResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransactGetResponse) ProtoMessage() {}
+
+func (x *TransactGetResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransactGetResponse.ProtoReflect.Descriptor instead.
+func (*TransactGetResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *TransactGetResponse) GetResponses() []*GetResponse {
+	if x != nil {
+		return x.Responses
+	}
+	return nil
+}
+
 type MultiWriteRequest_Write struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Op:
@@ -2043,7 +2235,7 @@ type MultiWriteRequest_Write struct {
 
 func (x *MultiWriteRequest_Write) Reset() {
 	*x = MultiWriteRequest_Write{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2055,7 +2247,7 @@ func (x *MultiWriteRequest_Write) String() string {
 func (*MultiWriteRequest_Write) ProtoMessage() {}
 
 func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2155,7 +2347,7 @@ type ScanResponse_Entry struct {
 
 func (x *ScanResponse_Entry) Reset() {
 	*x = ScanResponse_Entry{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2167,7 +2359,7 @@ func (x *ScanResponse_Entry) String() string {
 func (*ScanResponse_Entry) ProtoMessage() {}
 
 func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2236,7 +2428,7 @@ type PipelineRequest_Operation struct {
 
 func (x *PipelineRequest_Operation) Reset() {
 	*x = PipelineRequest_Operation{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2248,7 +2440,7 @@ func (x *PipelineRequest_Operation) String() string {
 func (*PipelineRequest_Operation) ProtoMessage() {}
 
 func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2379,7 +2571,7 @@ type PipelineResponse_Greeting struct {
 
 func (x *PipelineResponse_Greeting) Reset() {
 	*x = PipelineResponse_Greeting{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2391,7 +2583,7 @@ func (x *PipelineResponse_Greeting) String() string {
 func (*PipelineResponse_Greeting) ProtoMessage() {}
 
 func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2474,7 +2666,7 @@ type PipelineResponse_Outcome struct {
 
 func (x *PipelineResponse_Outcome) Reset() {
 	*x = PipelineResponse_Outcome{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2486,7 +2678,7 @@ func (x *PipelineResponse_Outcome) String() string {
 func (*PipelineResponse_Outcome) ProtoMessage() {}
 
 func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2609,6 +2801,340 @@ func (*PipelineResponse_Outcome_Error) isPipelineResponse_Outcome_Outcome() {}
 func (*PipelineResponse_Outcome_Increment) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_UpdateSet) isPipelineResponse_Outcome_Outcome() {}
+
+type TransactWriteRequest_Action struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Bucket string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Key    []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	// Types that are valid to be assigned to Condition:
+	//
+	//	*TransactWriteRequest_Action_IfVersion
+	//	*TransactWriteRequest_Action_IfPresent
+	Condition isTransactWriteRequest_Action_Condition `protobuf_oneof:"condition"`
+	// Types that are valid to be assigned to Change:
+	//
+	//	*TransactWriteRequest_Action_Put
+	//	*TransactWriteRequest_Action_Delete
+	//	*TransactWriteRequest_Action_Increment
+	Change isTransactWriteRequest_Action_Change `protobuf_oneof:"change"`
+	// Types that are valid to be assigned to Expiry:
+	//
+	//	*TransactWriteRequest_Action_ExpireAfter
+	//	*TransactWriteRequest_Action_ExpireTime
+	//	*TransactWriteRequest_Action_KeptExpiry
+	Expiry        isTransactWriteRequest_Action_Expiry `protobuf_oneof:"expiry"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransactWriteRequest_Action) Reset() {
+	*x = TransactWriteRequest_Action{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransactWriteRequest_Action) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransactWriteRequest_Action) ProtoMessage() {}
+
+func (x *TransactWriteRequest_Action) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransactWriteRequest_Action.ProtoReflect.Descriptor instead.
+func (*TransactWriteRequest_Action) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{26, 0}
+}
+
+func (x *TransactWriteRequest_Action) GetBucket() string {
+	if x != nil {
+		return x.Bucket
+	}
+	return ""
+}
+
+func (x *TransactWriteRequest_Action) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest_Action) GetCondition() isTransactWriteRequest_Action_Condition {
+	if x != nil {
+		return x.Condition
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest_Action) GetIfVersion() uint64 {
+	if x != nil {
+		if x, ok := x.Condition.(*TransactWriteRequest_Action_IfVersion); ok {
+			return x.IfVersion
+		}
+	}
+	return 0
+}
+
+func (x *TransactWriteRequest_Action) GetIfPresent() bool {
+	if x != nil {
+		if x, ok := x.Condition.(*TransactWriteRequest_Action_IfPresent); ok {
+			return x.IfPresent
+		}
+	}
+	return false
+}
+
+func (x *TransactWriteRequest_Action) GetChange() isTransactWriteRequest_Action_Change {
+	if x != nil {
+		return x.Change
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest_Action) GetPut() []byte {
+	if x != nil {
+		if x, ok := x.Change.(*TransactWriteRequest_Action_Put); ok {
+			return x.Put
+		}
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest_Action) GetDelete() bool {
+	if x != nil {
+		if x, ok := x.Change.(*TransactWriteRequest_Action_Delete); ok {
+			return x.Delete
+		}
+	}
+	return false
+}
+
+func (x *TransactWriteRequest_Action) GetIncrement() int64 {
+	if x != nil {
+		if x, ok := x.Change.(*TransactWriteRequest_Action_Increment); ok {
+			return x.Increment
+		}
+	}
+	return 0
+}
+
+func (x *TransactWriteRequest_Action) GetExpiry() isTransactWriteRequest_Action_Expiry {
+	if x != nil {
+		return x.Expiry
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest_Action) GetExpireAfter() *durationpb.Duration {
+	if x != nil {
+		if x, ok := x.Expiry.(*TransactWriteRequest_Action_ExpireAfter); ok {
+			return x.ExpireAfter
+		}
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest_Action) GetExpireTime() *timestamppb.Timestamp {
+	if x != nil {
+		if x, ok := x.Expiry.(*TransactWriteRequest_Action_ExpireTime); ok {
+			return x.ExpireTime
+		}
+	}
+	return nil
+}
+
+func (x *TransactWriteRequest_Action) GetKeptExpiry() *KeptExpiry {
+	if x != nil {
+		if x, ok := x.Expiry.(*TransactWriteRequest_Action_KeptExpiry); ok {
+			return x.KeptExpiry
+		}
+	}
+	return nil
+}
+
+type isTransactWriteRequest_Action_Condition interface {
+	isTransactWriteRequest_Action_Condition()
+}
+
+type TransactWriteRequest_Action_IfVersion struct {
+	IfVersion uint64 `protobuf:"varint,3,opt,name=if_version,json=ifVersion,proto3,oneof"`
+}
+
+type TransactWriteRequest_Action_IfPresent struct {
+	IfPresent bool `protobuf:"varint,4,opt,name=if_present,json=ifPresent,proto3,oneof"`
+}
+
+func (*TransactWriteRequest_Action_IfVersion) isTransactWriteRequest_Action_Condition() {}
+
+func (*TransactWriteRequest_Action_IfPresent) isTransactWriteRequest_Action_Condition() {}
+
+type isTransactWriteRequest_Action_Change interface {
+	isTransactWriteRequest_Action_Change()
+}
+
+type TransactWriteRequest_Action_Put struct {
+	Put []byte `protobuf:"bytes,5,opt,name=put,proto3,oneof"`
+}
+
+type TransactWriteRequest_Action_Delete struct {
+	Delete bool `protobuf:"varint,6,opt,name=delete,proto3,oneof"`
+}
+
+type TransactWriteRequest_Action_Increment struct {
+	Increment int64 `protobuf:"zigzag64,7,opt,name=increment,proto3,oneof"`
+}
+
+func (*TransactWriteRequest_Action_Put) isTransactWriteRequest_Action_Change() {}
+
+func (*TransactWriteRequest_Action_Delete) isTransactWriteRequest_Action_Change() {}
+
+func (*TransactWriteRequest_Action_Increment) isTransactWriteRequest_Action_Change() {}
+
+type isTransactWriteRequest_Action_Expiry interface {
+	isTransactWriteRequest_Action_Expiry()
+}
+
+type TransactWriteRequest_Action_ExpireAfter struct {
+	ExpireAfter *durationpb.Duration `protobuf:"bytes,8,opt,name=expire_after,json=expireAfter,proto3,oneof"`
+}
+
+type TransactWriteRequest_Action_ExpireTime struct {
+	ExpireTime *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=expire_time,json=expireTime,proto3,oneof"`
+}
+
+type TransactWriteRequest_Action_KeptExpiry struct {
+	KeptExpiry *KeptExpiry `protobuf:"bytes,10,opt,name=kept_expiry,json=keptExpiry,proto3,oneof"`
+}
+
+func (*TransactWriteRequest_Action_ExpireAfter) isTransactWriteRequest_Action_Expiry() {}
+
+func (*TransactWriteRequest_Action_ExpireTime) isTransactWriteRequest_Action_Expiry() {}
+
+func (*TransactWriteRequest_Action_KeptExpiry) isTransactWriteRequest_Action_Expiry() {}
+
+type TransactWriteResponse_Result struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Existed       bool                   `protobuf:"varint,1,opt,name=existed,proto3" json:"existed,omitempty"`
+	Version       uint64                 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
+	Number        *int64                 `protobuf:"zigzag64,3,opt,name=number,proto3,oneof" json:"number,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransactWriteResponse_Result) Reset() {
+	*x = TransactWriteResponse_Result{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransactWriteResponse_Result) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransactWriteResponse_Result) ProtoMessage() {}
+
+func (x *TransactWriteResponse_Result) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransactWriteResponse_Result.ProtoReflect.Descriptor instead.
+func (*TransactWriteResponse_Result) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{27, 0}
+}
+
+func (x *TransactWriteResponse_Result) GetExisted() bool {
+	if x != nil {
+		return x.Existed
+	}
+	return false
+}
+
+func (x *TransactWriteResponse_Result) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *TransactWriteResponse_Result) GetNumber() int64 {
+	if x != nil && x.Number != nil {
+		return *x.Number
+	}
+	return 0
+}
+
+type TransactGetRequest_Item struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransactGetRequest_Item) Reset() {
+	*x = TransactGetRequest_Item{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransactGetRequest_Item) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransactGetRequest_Item) ProtoMessage() {}
+
+func (x *TransactGetRequest_Item) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransactGetRequest_Item.ProtoReflect.Descriptor instead.
+func (*TransactGetRequest_Item) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{28, 0}
+}
+
+func (x *TransactGetRequest_Item) GetBucket() string {
+	if x != nil {
+		return x.Bucket
+	}
+	return ""
+}
+
+func (x *TransactGetRequest_Item) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
 
 var File_quorate_sdkgo_v1_kv_service_proto protoreflect.FileDescriptor
 
@@ -2836,7 +3362,46 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\aoutcomeB\b\n" +
 	"\x06_shareB\n" +
 	"\n" +
-	"\b_backlog2\xf4\x06\n" +
+	"\b_backlog\"\xdf\x04\n" +
+	"\x14TransactWriteRequest\x12G\n" +
+	"\aactions\x18\x01 \x03(\v2-.quorate.sdkgo.v1.TransactWriteRequest.ActionR\aactions\x12\x1d\n" +
+	"\n" +
+	"request_id\x18\x02 \x01(\fR\trequestId\x129\n" +
+	"\n" +
+	"start_time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tstartTime\x1a\xa3\x03\n" +
+	"\x06Action\x12\x16\n" +
+	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x1f\n" +
+	"\n" +
+	"if_version\x18\x03 \x01(\x04H\x00R\tifVersion\x12\x1f\n" +
+	"\n" +
+	"if_present\x18\x04 \x01(\bH\x00R\tifPresent\x12\x12\n" +
+	"\x03put\x18\x05 \x01(\fH\x01R\x03put\x12\x18\n" +
+	"\x06delete\x18\x06 \x01(\bH\x01R\x06delete\x12\x1e\n" +
+	"\tincrement\x18\a \x01(\x12H\x01R\tincrement\x12>\n" +
+	"\fexpire_after\x18\b \x01(\v2\x19.google.protobuf.DurationH\x02R\vexpireAfter\x12=\n" +
+	"\vexpire_time\x18\t \x01(\v2\x1a.google.protobuf.TimestampH\x02R\n" +
+	"expireTime\x12?\n" +
+	"\vkept_expiry\x18\n" +
+	" \x01(\v2\x1c.quorate.sdkgo.v1.KeptExpiryH\x02R\n" +
+	"keptExpiryB\v\n" +
+	"\tconditionB\b\n" +
+	"\x06changeB\b\n" +
+	"\x06expiry\"\xc7\x01\n" +
+	"\x15TransactWriteResponse\x12H\n" +
+	"\aresults\x18\x01 \x03(\v2..quorate.sdkgo.v1.TransactWriteResponse.ResultR\aresults\x1ad\n" +
+	"\x06Result\x12\x18\n" +
+	"\aexisted\x18\x01 \x01(\bR\aexisted\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x04R\aversion\x12\x1b\n" +
+	"\x06number\x18\x03 \x01(\x12H\x00R\x06number\x88\x01\x01B\t\n" +
+	"\a_number\"\x87\x01\n" +
+	"\x12TransactGetRequest\x12?\n" +
+	"\x05items\x18\x01 \x03(\v2).quorate.sdkgo.v1.TransactGetRequest.ItemR\x05items\x1a0\n" +
+	"\x04Item\x12\x16\n" +
+	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\"R\n" +
+	"\x13TransactGetResponse\x12;\n" +
+	"\tresponses\x18\x01 \x03(\v2\x1d.quorate.sdkgo.v1.GetResponseR\tresponses2\xb2\b\n" +
 	"\tKvService\x12B\n" +
 	"\x03Get\x12\x1c.quorate.sdkgo.v1.GetRequest\x1a\x1d.quorate.sdkgo.v1.GetResponse\x12B\n" +
 	"\x03Put\x12\x1c.quorate.sdkgo.v1.PutRequest\x1a\x1d.quorate.sdkgo.v1.PutResponse\x12K\n" +
@@ -2849,7 +3414,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\bPipeline\x12!.quorate.sdkgo.v1.PipelineRequest\x1a\".quorate.sdkgo.v1.PipelineResponse(\x010\x01\x12E\n" +
 	"\x04Scan\x12\x1d.quorate.sdkgo.v1.ScanRequest\x1a\x1e.quorate.sdkgo.v1.ScanResponse\x12N\n" +
 	"\aChanges\x12 .quorate.sdkgo.v1.ChangesRequest\x1a!.quorate.sdkgo.v1.ChangesResponse\x12H\n" +
-	"\x05Query\x12\x1e.quorate.sdkgo.v1.QueryRequest\x1a\x1f.quorate.sdkgo.v1.QueryResponseB\x7f\n" +
+	"\x05Query\x12\x1e.quorate.sdkgo.v1.QueryRequest\x1a\x1f.quorate.sdkgo.v1.QueryResponse\x12`\n" +
+	"\rTransactWrite\x12&.quorate.sdkgo.v1.TransactWriteRequest\x1a'.quorate.sdkgo.v1.TransactWriteResponse\x12Z\n" +
+	"\vTransactGet\x12$.quorate.sdkgo.v1.TransactGetRequest\x1a%.quorate.sdkgo.v1.TransactGetResponseB\x7f\n" +
 	"\x17dev.quorate.proto.kv.v1B\x0eKvServiceProtoP\x01Z quorate.dev/sdk-go/internal/kvpb\xaa\x02\rQuorate.Kv.V1\xca\x02\rQuorate\\Kv\\V1\xea\x02\x0fQuorate::Kv::V1b\x06proto3"
 
 var (
@@ -2864,136 +3431,155 @@ func file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP() []byte {
 	return file_quorate_sdkgo_v1_kv_service_proto_rawDescData
 }
 
-var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
+var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
 var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
-	(*ReadOptions)(nil),               // 0: quorate.sdkgo.v1.ReadOptions
-	(*WriteOptions)(nil),              // 1: quorate.sdkgo.v1.WriteOptions
-	(*AttemptWindow)(nil),             // 2: quorate.sdkgo.v1.AttemptWindow
-	(*KeptExpiry)(nil),                // 3: quorate.sdkgo.v1.KeptExpiry
-	(*GetRequest)(nil),                // 4: quorate.sdkgo.v1.GetRequest
-	(*GetResponse)(nil),               // 5: quorate.sdkgo.v1.GetResponse
-	(*PutRequest)(nil),                // 6: quorate.sdkgo.v1.PutRequest
-	(*PutResponse)(nil),               // 7: quorate.sdkgo.v1.PutResponse
-	(*DeleteRequest)(nil),             // 8: quorate.sdkgo.v1.DeleteRequest
-	(*DeleteResponse)(nil),            // 9: quorate.sdkgo.v1.DeleteResponse
-	(*IncrementRequest)(nil),          // 10: quorate.sdkgo.v1.IncrementRequest
-	(*IncrementResponse)(nil),         // 11: quorate.sdkgo.v1.IncrementResponse
-	(*UpdateSetRequest)(nil),          // 12: quorate.sdkgo.v1.UpdateSetRequest
-	(*UpdateSetResponse)(nil),         // 13: quorate.sdkgo.v1.UpdateSetResponse
-	(*MultiGetRequest)(nil),           // 14: quorate.sdkgo.v1.MultiGetRequest
-	(*MultiGetResponse)(nil),          // 15: quorate.sdkgo.v1.MultiGetResponse
-	(*MultiWriteRequest)(nil),         // 16: quorate.sdkgo.v1.MultiWriteRequest
-	(*MultiWriteResponse)(nil),        // 17: quorate.sdkgo.v1.MultiWriteResponse
-	(*ScanRequest)(nil),               // 18: quorate.sdkgo.v1.ScanRequest
-	(*ScanResponse)(nil),              // 19: quorate.sdkgo.v1.ScanResponse
-	(*QueryRequest)(nil),              // 20: quorate.sdkgo.v1.QueryRequest
-	(*QueryResponse)(nil),             // 21: quorate.sdkgo.v1.QueryResponse
-	(*ChangesRequest)(nil),            // 22: quorate.sdkgo.v1.ChangesRequest
-	(*ChangesResponse)(nil),           // 23: quorate.sdkgo.v1.ChangesResponse
-	(*PipelineRequest)(nil),           // 24: quorate.sdkgo.v1.PipelineRequest
-	(*PipelineResponse)(nil),          // 25: quorate.sdkgo.v1.PipelineResponse
-	(*MultiWriteRequest_Write)(nil),   // 26: quorate.sdkgo.v1.MultiWriteRequest.Write
-	(*ScanResponse_Entry)(nil),        // 27: quorate.sdkgo.v1.ScanResponse.Entry
-	(*PipelineRequest_Operation)(nil), // 28: quorate.sdkgo.v1.PipelineRequest.Operation
-	(*PipelineResponse_Greeting)(nil), // 29: quorate.sdkgo.v1.PipelineResponse.Greeting
-	(*PipelineResponse_Outcome)(nil),  // 30: quorate.sdkgo.v1.PipelineResponse.Outcome
-	(Consistency)(0),                  // 31: quorate.sdkgo.v1.Consistency
-	(Mode)(0),                         // 32: quorate.sdkgo.v1.Mode
-	(*durationpb.Duration)(nil),       // 33: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),     // 34: google.protobuf.Timestamp
-	(*Sibling)(nil),                   // 35: quorate.sdkgo.v1.Sibling
-	(*Report)(nil),                    // 36: quorate.sdkgo.v1.Report
-	(*status.Status)(nil),             // 37: google.rpc.Status
+	(*ReadOptions)(nil),                  // 0: quorate.sdkgo.v1.ReadOptions
+	(*WriteOptions)(nil),                 // 1: quorate.sdkgo.v1.WriteOptions
+	(*AttemptWindow)(nil),                // 2: quorate.sdkgo.v1.AttemptWindow
+	(*KeptExpiry)(nil),                   // 3: quorate.sdkgo.v1.KeptExpiry
+	(*GetRequest)(nil),                   // 4: quorate.sdkgo.v1.GetRequest
+	(*GetResponse)(nil),                  // 5: quorate.sdkgo.v1.GetResponse
+	(*PutRequest)(nil),                   // 6: quorate.sdkgo.v1.PutRequest
+	(*PutResponse)(nil),                  // 7: quorate.sdkgo.v1.PutResponse
+	(*DeleteRequest)(nil),                // 8: quorate.sdkgo.v1.DeleteRequest
+	(*DeleteResponse)(nil),               // 9: quorate.sdkgo.v1.DeleteResponse
+	(*IncrementRequest)(nil),             // 10: quorate.sdkgo.v1.IncrementRequest
+	(*IncrementResponse)(nil),            // 11: quorate.sdkgo.v1.IncrementResponse
+	(*UpdateSetRequest)(nil),             // 12: quorate.sdkgo.v1.UpdateSetRequest
+	(*UpdateSetResponse)(nil),            // 13: quorate.sdkgo.v1.UpdateSetResponse
+	(*MultiGetRequest)(nil),              // 14: quorate.sdkgo.v1.MultiGetRequest
+	(*MultiGetResponse)(nil),             // 15: quorate.sdkgo.v1.MultiGetResponse
+	(*MultiWriteRequest)(nil),            // 16: quorate.sdkgo.v1.MultiWriteRequest
+	(*MultiWriteResponse)(nil),           // 17: quorate.sdkgo.v1.MultiWriteResponse
+	(*ScanRequest)(nil),                  // 18: quorate.sdkgo.v1.ScanRequest
+	(*ScanResponse)(nil),                 // 19: quorate.sdkgo.v1.ScanResponse
+	(*QueryRequest)(nil),                 // 20: quorate.sdkgo.v1.QueryRequest
+	(*QueryResponse)(nil),                // 21: quorate.sdkgo.v1.QueryResponse
+	(*ChangesRequest)(nil),               // 22: quorate.sdkgo.v1.ChangesRequest
+	(*ChangesResponse)(nil),              // 23: quorate.sdkgo.v1.ChangesResponse
+	(*PipelineRequest)(nil),              // 24: quorate.sdkgo.v1.PipelineRequest
+	(*PipelineResponse)(nil),             // 25: quorate.sdkgo.v1.PipelineResponse
+	(*TransactWriteRequest)(nil),         // 26: quorate.sdkgo.v1.TransactWriteRequest
+	(*TransactWriteResponse)(nil),        // 27: quorate.sdkgo.v1.TransactWriteResponse
+	(*TransactGetRequest)(nil),           // 28: quorate.sdkgo.v1.TransactGetRequest
+	(*TransactGetResponse)(nil),          // 29: quorate.sdkgo.v1.TransactGetResponse
+	(*MultiWriteRequest_Write)(nil),      // 30: quorate.sdkgo.v1.MultiWriteRequest.Write
+	(*ScanResponse_Entry)(nil),           // 31: quorate.sdkgo.v1.ScanResponse.Entry
+	(*PipelineRequest_Operation)(nil),    // 32: quorate.sdkgo.v1.PipelineRequest.Operation
+	(*PipelineResponse_Greeting)(nil),    // 33: quorate.sdkgo.v1.PipelineResponse.Greeting
+	(*PipelineResponse_Outcome)(nil),     // 34: quorate.sdkgo.v1.PipelineResponse.Outcome
+	(*TransactWriteRequest_Action)(nil),  // 35: quorate.sdkgo.v1.TransactWriteRequest.Action
+	(*TransactWriteResponse_Result)(nil), // 36: quorate.sdkgo.v1.TransactWriteResponse.Result
+	(*TransactGetRequest_Item)(nil),      // 37: quorate.sdkgo.v1.TransactGetRequest.Item
+	(Consistency)(0),                     // 38: quorate.sdkgo.v1.Consistency
+	(Mode)(0),                            // 39: quorate.sdkgo.v1.Mode
+	(*durationpb.Duration)(nil),          // 40: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),        // 41: google.protobuf.Timestamp
+	(*Sibling)(nil),                      // 42: quorate.sdkgo.v1.Sibling
+	(*Report)(nil),                       // 43: quorate.sdkgo.v1.Report
+	(*status.Status)(nil),                // 44: google.rpc.Status
 }
 var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
-	31, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	32, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	31, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	32, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	33, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
+	38, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	39, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	38, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	39, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	40, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
 	3,  // 5: quorate.sdkgo.v1.WriteOptions.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	34, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
+	41, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
 	2,  // 7: quorate.sdkgo.v1.WriteOptions.window:type_name -> quorate.sdkgo.v1.AttemptWindow
-	34, // 8: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
+	41, // 8: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
 	0,  // 9: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	33, // 10: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
-	35, // 11: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	34, // 12: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
+	40, // 10: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
+	42, // 11: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	41, // 12: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 13: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	35, // 14: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	36, // 15: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
+	42, // 14: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	43, // 15: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 16: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	35, // 17: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	36, // 18: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
+	42, // 17: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	43, // 18: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 19: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	36, // 20: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
-	34, // 21: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
-	34, // 22: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
+	43, // 20: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
+	41, // 21: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
+	41, // 22: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 23: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	34, // 24: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
-	36, // 25: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	41, // 24: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
+	43, // 25: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
 	0,  // 26: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
 	5,  // 27: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	37, // 28: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	26, // 29: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	44, // 28: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	30, // 29: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
 	7,  // 30: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
 	9,  // 31: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	37, // 32: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	44, // 32: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
 	11, // 33: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
 	13, // 34: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
 	0,  // 35: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	27, // 36: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	31, // 36: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
 	0,  // 37: quorate.sdkgo.v1.QueryRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	27, // 38: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	33, // 39: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
-	27, // 40: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	28, // 41: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	29, // 42: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	30, // 43: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	6,  // 44: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	8,  // 45: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	10, // 46: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	12, // 47: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	35, // 48: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	33, // 49: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	4,  // 50: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	6,  // 51: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	8,  // 52: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	10, // 53: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	12, // 54: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	5,  // 55: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	7,  // 56: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	9,  // 57: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	37, // 58: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	11, // 59: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	13, // 60: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	4,  // 61: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	6,  // 62: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	8,  // 63: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	10, // 64: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	12, // 65: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	14, // 66: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	16, // 67: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	24, // 68: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	18, // 69: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	22, // 70: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	20, // 71: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
-	5,  // 72: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	7,  // 73: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	9,  // 74: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	11, // 75: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	13, // 76: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	15, // 77: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	17, // 78: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	25, // 79: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	19, // 80: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	23, // 81: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	21, // 82: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
-	72, // [72:83] is the sub-list for method output_type
-	61, // [61:72] is the sub-list for method input_type
-	61, // [61:61] is the sub-list for extension type_name
-	61, // [61:61] is the sub-list for extension extendee
-	0,  // [0:61] is the sub-list for field type_name
+	31, // 38: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	40, // 39: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
+	31, // 40: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	32, // 41: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	33, // 42: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	34, // 43: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	35, // 44: quorate.sdkgo.v1.TransactWriteRequest.actions:type_name -> quorate.sdkgo.v1.TransactWriteRequest.Action
+	41, // 45: quorate.sdkgo.v1.TransactWriteRequest.start_time:type_name -> google.protobuf.Timestamp
+	36, // 46: quorate.sdkgo.v1.TransactWriteResponse.results:type_name -> quorate.sdkgo.v1.TransactWriteResponse.Result
+	37, // 47: quorate.sdkgo.v1.TransactGetRequest.items:type_name -> quorate.sdkgo.v1.TransactGetRequest.Item
+	5,  // 48: quorate.sdkgo.v1.TransactGetResponse.responses:type_name -> quorate.sdkgo.v1.GetResponse
+	6,  // 49: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	8,  // 50: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	10, // 51: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	12, // 52: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	42, // 53: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	40, // 54: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	4,  // 55: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	6,  // 56: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	8,  // 57: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	10, // 58: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	12, // 59: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	5,  // 60: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	7,  // 61: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	9,  // 62: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	44, // 63: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	11, // 64: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	13, // 65: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	40, // 66: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
+	41, // 67: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
+	3,  // 68: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
+	4,  // 69: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	6,  // 70: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	8,  // 71: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	10, // 72: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	12, // 73: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	14, // 74: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	16, // 75: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	24, // 76: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	18, // 77: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	22, // 78: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	20, // 79: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
+	26, // 80: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
+	28, // 81: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
+	5,  // 82: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	7,  // 83: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	9,  // 84: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	11, // 85: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	13, // 86: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	15, // 87: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	17, // 88: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	25, // 89: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	19, // 90: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	23, // 91: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	21, // 92: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
+	27, // 93: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
+	29, // 94: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
+	82, // [82:95] is the sub-list for method output_type
+	69, // [69:82] is the sub-list for method input_type
+	69, // [69:69] is the sub-list for extension type_name
+	69, // [69:69] is the sub-list for extension extendee
+	0,  // [0:69] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -3017,20 +3603,20 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*MultiWriteResponse_UpdateSet)(nil),
 	}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30].OneofWrappers = []any{
 		(*MultiWriteRequest_Write_Put)(nil),
 		(*MultiWriteRequest_Write_Delete)(nil),
 		(*MultiWriteRequest_Write_Increment)(nil),
 		(*MultiWriteRequest_Write_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32].OneofWrappers = []any{
 		(*PipelineRequest_Operation_Get)(nil),
 		(*PipelineRequest_Operation_Put)(nil),
 		(*PipelineRequest_Operation_Delete)(nil),
 		(*PipelineRequest_Operation_Increment)(nil),
 		(*PipelineRequest_Operation_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
 		(*PipelineResponse_Outcome_Put)(nil),
 		(*PipelineResponse_Outcome_Delete)(nil),
@@ -3038,13 +3624,24 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineResponse_Outcome_Increment)(nil),
 		(*PipelineResponse_Outcome_UpdateSet)(nil),
 	}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35].OneofWrappers = []any{
+		(*TransactWriteRequest_Action_IfVersion)(nil),
+		(*TransactWriteRequest_Action_IfPresent)(nil),
+		(*TransactWriteRequest_Action_Put)(nil),
+		(*TransactWriteRequest_Action_Delete)(nil),
+		(*TransactWriteRequest_Action_Increment)(nil),
+		(*TransactWriteRequest_Action_ExpireAfter)(nil),
+		(*TransactWriteRequest_Action_ExpireTime)(nil),
+		(*TransactWriteRequest_Action_KeptExpiry)(nil),
+	}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_sdkgo_v1_kv_service_proto_rawDesc), len(file_quorate_sdkgo_v1_kv_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   31,
+			NumMessages:   38,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -21,6 +21,7 @@ from ._query import AsyncQuery, Query
 from ._reasons import Reason
 from ._results import IncrementResult, Report, Versioned, WriteResult
 from ._scan import AsyncScan, Scan
+from ._transaction import ActionResult, AsyncTransaction, Condition, Transaction
 from ._update import DELETE
 from ._watch import AsyncWatch, Watch, WatchPage
 
@@ -34,6 +35,7 @@ __all__ = [
     "MAP",
     "SET",
     "TEXT",
+    "ActionResult",
     "AsyncBucket",
     "AsyncClient",
     "AsyncLease",
@@ -41,11 +43,13 @@ __all__ = [
     "AsyncPartitionQuery",
     "AsyncQuery",
     "AsyncScan",
+    "AsyncTransaction",
     "AsyncWatch",
     "Bucket",
     "CallEvent",
     "Client",
     "Codec",
+    "Condition",
     "IncrementResult",
     "Lease",
     "LeaseHeldError",
@@ -63,6 +67,7 @@ __all__ = [
     "Scan",
     "Settings",
     "SortKey",
+    "Transaction",
     "Versioned",
     "Watch",
     "WatchPage",

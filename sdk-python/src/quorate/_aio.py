@@ -3,6 +3,7 @@
 import math
 import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, Generic, Self, Unpack, overload
 
 from . import _combining as combining
@@ -42,6 +43,7 @@ from ._ring import BucketType
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
 from ._state import ClientState
+from ._transaction import AsyncTransaction, Item, Keys, transact_get
 from ._types import LEASE, MEMBERS, read_for, resolve_empty_context, separator_of
 from ._update import DELETE, Change, Update
 from ._watch import AsyncWatch, Feed, Progress, hash_range
@@ -78,6 +80,14 @@ class AsyncClient:
         if not isinstance(name, str):
             raise TypeError(f'the name of a bucket must be a string, such as "default", not {name!r}')
         return AsyncBucket(self._sessions, name, codec)
+
+    def transaction(self) -> AsyncTransaction:
+        """Begins a list of actions on keys of linearizable buckets, which its `commit` applies all at one moment, or not at all."""
+        return AsyncTransaction(self._sessions)
+
+    async def transact_get(self, items: Iterable[tuple[Keys[T], Key | SortKey]], *, timeout: float | None = None) -> list[Versioned[T]]:  # noqa: ASYNC109
+        """Reads up to 128 keys of linearizable buckets as of one moment. Each item is a bucket or a partition, and a key."""
+        return await transact_get(self._sessions, items, timeout)
 
     def rotate_token(self, token: str) -> None:
         """Makes later calls use this token, like `Client.rotate_token`. It returns at once, and is not awaited."""
@@ -338,6 +348,9 @@ class AsyncBucket(Generic[T]):
         call = increment_call(self._write_target(key, options), by)
         return await self._sessions.current().run(call, needs_exact_expiry=needs_exact_expiry)
 
+    def _item(self, key: Key) -> Item[T]:
+        return Item(self._name, self._codec, key_bytes(key))
+
     def _value(self, target: Target, siblings: Sequence[pb.Sibling]) -> T:
         return decode(self._codec, target.key, oldest_first(siblings), is_set=self._are_items(siblings))
 
@@ -523,6 +536,9 @@ class AsyncPartition(Generic[T]):
     async def clear(self, **options: Unpack[Options]) -> int:
         """Deletes all keys of this partition key, and returns how many."""
         return await self._delete_below((await self._find_keys(options)).prefix, None, lambda _: True, options)
+
+    def _item(self, sort_key: SortKey) -> Item[T]:
+        return replace(self._bucket._item(encode_sort_key(sort_key)), find_prefix=lambda timeout: self.key("", timeout=timeout))  # noqa: SLF001
 
 
 def _check_listing(name: str, target: Target, keys_only: bool, page_size: int | None) -> None:

@@ -12,11 +12,14 @@ from ._pulse import Pulse
 from ._retry import NOTHING_WRITTEN
 from ._windows import Windows
 
-#: All but the last four are also the names of the fields in the messages of a pipeline.
-Operation = Literal["get", "put", "delete", "increment", "update_set", "query", "scan", "changes", "topology"]
+#: The first five are also the names of the fields in the messages of a pipeline.
+Operation = Literal[
+    "get", "put", "delete", "increment", "update_set", "query", "scan", "changes", "topology", "transact_write", "transact_get"
+]
+TRANSACTIONS = frozenset({"transact_write", "transact_get"})
 
 #: These are calls of their own. They may wait at their node for long, and so do not count towards the limit of its stream.
-UNARY_OPERATIONS = frozenset({"query", "scan", "changes", "topology"})
+UNARY_OPERATIONS = frozenset({"query", "scan", "changes", "topology", *TRANSACTIONS})
 
 
 @dataclass(slots=True, eq=False)
@@ -32,7 +35,7 @@ class Attempt:
     only_boot: int | None = None  #: If this is set, the attempt is not sent to a node that has restarted since.
     boot: int | None = None  #: The boot of the node that the attempt was sent to. It is None until then.
     review_at: float = 0.0  #: From this time on, the waiter is woken if the pulse is troubled or the attempt is overdue.
-    overdue_at: float = math.inf  #: This is set when a get, a query or a write with a window is sent.
+    overdue_at: float = math.inf  #: This is set when a get, a query, a transaction or a write with a window is sent.
     bypasses_limit: bool = False
     number: int = 0  #: The limit of its stream knows it by this number and size. The number is 0 if it does not count.
     size: int = 0

@@ -17,6 +17,7 @@ from ._partition_results import PartitionEntry, PartitionPage, PartitionQuery
 from ._query import Query
 from ._results import IncrementResult, Versioned, WriteResult
 from ._scan import Scan
+from ._transaction import Item, Keys, Transaction
 from ._update import Change
 from ._watch import Watch
 
@@ -50,6 +51,20 @@ class Client:
     def bucket(self, name: str, codec: Codec[Any] | Merged[Any] = TEXT) -> "Bucket[Any]":
         """Returns the bucket "default", or one from "kvctl bucket create", with values in the format of `codec`."""
         return Bucket(self._client.bucket(name, codec))
+
+    def transaction(self) -> Transaction:
+        """Begins a list of actions on keys of linearizable buckets, which its `commit` applies all at one moment, or not at all."""
+        return Transaction(self._client._sessions)  # noqa: SLF001
+
+    def transact_get(self, items: Iterable[tuple[Keys[T], Key | SortKey]], *, timeout: float | None = None) -> list[Versioned[T]]:
+        """Reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much as a write.
+
+        Each item is a bucket and a key, or a partition and a sort key.
+
+        Example:
+            ann, bob = client.transact_get([(accounts, "ann"), (accounts, "bob")])
+        """
+        return background.run(self._client.transact_get(list(items), timeout=timeout))
 
     def rotate_token(self, token: str) -> None:
         """Makes later calls use this token, without disturbing those under way.
@@ -306,6 +321,9 @@ class Bucket(Generic[T]):
         """
         return self._bucket.watch(prefix, existing=existing, cursor=cursor, part=part, timeout=timeout).blocking()
 
+    def _item(self, key: Key) -> Item[T]:
+        return self._bucket._item(key)  # noqa: SLF001
+
 
 class Partition(Generic[T]):
     """The keys of one partition key. A sort key is a text, or a whole number from 0 to 2**63 - 1. The text "17" is not the number 17.
@@ -452,3 +470,6 @@ class Partition(Generic[T]):
     def clear(self, **options: Unpack[Options]) -> int:
         """Deletes all keys of this partition key, and returns how many."""
         return background.run(self._partition.clear(**options))
+
+    def _item(self, sort_key: SortKey) -> Item[T]:
+        return self._partition._item(sort_key)  # noqa: SLF001

@@ -141,22 +141,36 @@ class Call(Generic[Response]):
                 better = await self._retry(router, node, failure)
             node = None if self._earlier_has_won() else better
 
-        if self._hedged:
+        if self._hedged and not self._ends_transaction(error):
             earlier = await self._finish_earlier(router, *self._hedged)
             if isinstance(earlier, Message):
                 return earlier  # type: ignore[return-value]
+            if self._ends_transaction(earlier):
+                error = earlier
             if error and self._is_unapplied_repetition(error) and not self._unsettled:
                 if earlier.reason == "PRECONDITION_FAILED":
                     error = earlier
                 elif isinstance(self._request, _WRITES):
                     self._renew_request_id(self._request)
                     return await self._run(router, None)
+        if self._ends_transaction(error):
+            self._unsettled = None
         if router.state.client.closed:
             error = QuorateError("CLIENT_CLOSED", "the client is closed")
         else:
             error = self._unsettled or error or QuorateError("CONNECT_FAILED", "the client has no seeds, or no node in its datacenter")
         error.outcome_unknown = self._unsettled is not None
         raise error
+
+    def _ends_transaction(self, error: QuorateError | None) -> bool:
+        """Whether the failure holds for all attempts of a transaction: none has written or will write."""
+        if self.operation != "transact_write" or error is None:
+            return False
+        return error.reason == "PRECONDITION_FAILED" or (error.reason == "REQUEST_INVALID" and "action" in error.details)
+
+    def _changes_keys(self) -> bool:
+        """A transaction does, but is hedged and repeated like a read, since all its attempts share one record in the cluster."""
+        return self.operation == "transact_write" or isinstance(self._request, _WRITES)
 
     def _new_windows(self, router: Router) -> Windows | None:
         """A bucket that the ring lacks may have the type latest or set. If it has another one, nodes ignore the window."""
@@ -282,7 +296,9 @@ class Call(Generic[Response]):
         return self._hedged is not None or self._renewed
 
     def _earlier_has_won(self) -> bool:
-        return self._hedged is not None and isinstance(self._hedged[1].result, Message)
+        """Whether the attempt that was hedged has the result of the call."""
+        result = self._hedged[1].result if self._hedged else None
+        return isinstance(result, Message) or self._ends_transaction(result)
 
     async def _wait_for_earlier(self, earlier: Attempt, until: float) -> None:
         if earlier.result is None:
@@ -297,7 +313,7 @@ class Call(Generic[Response]):
         if isinstance(result, Message):
             self.answered_by = node
             return result
-        if Failure(result.reason).may_have_written and isinstance(self._request, _WRITES) and not self._is_unapplied_repetition(result):
+        if Failure(result.reason).may_have_written and self._changes_keys() and not self._is_unapplied_repetition(result):
             self._unsettled = self._unsettled or result
         return result
 
@@ -327,10 +343,11 @@ class Call(Generic[Response]):
             self._redirects += not missed
         else:
             self._failures += 1
-        if failure.may_have_written and isinstance(self._request, _WRITES) and not self._is_unapplied_repetition(error):
-            self._count_attempt(self._request)
+        if failure.may_have_written and self._changes_keys() and not self._is_unapplied_repetition(error):
             self._unsettled = self._unsettled or error
-            self._only_boot = None if self._may_repeat_anywhere(router) else attempt.boot
+            if isinstance(self._request, _WRITES):
+                self._count_attempt(self._request)
+                self._only_boot = None if self._may_repeat_anywhere(router) else attempt.boot
         elif error.reason == "PRECONDITION_FAILED" and self._is_first_linearizable_retry(router):
             self._unsettled = None
         return failure

@@ -14,9 +14,10 @@ class CallEvent:
     """A read or write that has ended, with all its retries. An update causes one event for its get and one for its put.
 
     Attributes:
-        operation: "get", "put", "delete", "increment", "update_set", or "query" for one page of a query.
+        operation: "get", "put", "delete", "increment", "update_set", "transact_write", "transact_get", or "query" for one page of a query.
         bucket: The name of the bucket.
-        key: The key, or the prefix of a query. Bytes that are not UTF-8 are decoded with `surrogateescape`.
+        key: The key, the prefix of a query, or the first key of a transaction.
+            Bytes that are not UTF-8 are decoded with `surrogateescape`.
         started_at: When the call began, in the seconds of `time.time()`.
         duration: How many seconds it took.
         attempts: How often the client has tried a node. An attempt that moves to another node before it is sent counts once.

@@ -546,6 +546,73 @@ class PipelineResponse(_message.Message):
     backlog: bool
     def __init__(self, greeting: _Optional[_Union[PipelineResponse.Greeting, _Mapping]] = ..., outcomes: _Optional[_Iterable[_Union[PipelineResponse.Outcome, _Mapping]]] = ..., load: _Optional[int] = ..., epoch: _Optional[int] = ..., share: _Optional[int] = ..., pong: _Optional[bool] = ..., time_millis: _Optional[int] = ..., lead_millis: _Optional[int] = ..., backlog: _Optional[bool] = ...) -> None: ...
 
+class TransactWriteRequest(_message.Message):
+    __slots__ = ("actions", "request_id", "start_time")
+    class Action(_message.Message):
+        __slots__ = ("bucket", "key", "if_version", "if_present", "put", "delete", "increment", "expire_after", "expire_time", "kept_expiry")
+        BUCKET_FIELD_NUMBER: _ClassVar[int]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        IF_VERSION_FIELD_NUMBER: _ClassVar[int]
+        IF_PRESENT_FIELD_NUMBER: _ClassVar[int]
+        PUT_FIELD_NUMBER: _ClassVar[int]
+        DELETE_FIELD_NUMBER: _ClassVar[int]
+        INCREMENT_FIELD_NUMBER: _ClassVar[int]
+        EXPIRE_AFTER_FIELD_NUMBER: _ClassVar[int]
+        EXPIRE_TIME_FIELD_NUMBER: _ClassVar[int]
+        KEPT_EXPIRY_FIELD_NUMBER: _ClassVar[int]
+        bucket: str
+        key: bytes
+        if_version: int
+        if_present: bool
+        put: bytes
+        delete: bool
+        increment: int
+        expire_after: Duration
+        expire_time: Timestamp
+        kept_expiry: KeptExpiry
+        def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., if_version: _Optional[int] = ..., if_present: _Optional[bool] = ..., put: _Optional[bytes] = ..., delete: _Optional[bool] = ..., increment: _Optional[int] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ...) -> None: ...
+    ACTIONS_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    START_TIME_FIELD_NUMBER: _ClassVar[int]
+    actions: _containers.RepeatedCompositeFieldContainer[TransactWriteRequest.Action]
+    request_id: bytes
+    start_time: Timestamp
+    def __init__(self, actions: _Optional[_Iterable[_Union[TransactWriteRequest.Action, _Mapping]]] = ..., request_id: _Optional[bytes] = ..., start_time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
+
+class TransactWriteResponse(_message.Message):
+    __slots__ = ("results",)
+    class Result(_message.Message):
+        __slots__ = ("existed", "version", "number")
+        EXISTED_FIELD_NUMBER: _ClassVar[int]
+        VERSION_FIELD_NUMBER: _ClassVar[int]
+        NUMBER_FIELD_NUMBER: _ClassVar[int]
+        existed: bool
+        version: int
+        number: int
+        def __init__(self, existed: _Optional[bool] = ..., version: _Optional[int] = ..., number: _Optional[int] = ...) -> None: ...
+    RESULTS_FIELD_NUMBER: _ClassVar[int]
+    results: _containers.RepeatedCompositeFieldContainer[TransactWriteResponse.Result]
+    def __init__(self, results: _Optional[_Iterable[_Union[TransactWriteResponse.Result, _Mapping]]] = ...) -> None: ...
+
+class TransactGetRequest(_message.Message):
+    __slots__ = ("items",)
+    class Item(_message.Message):
+        __slots__ = ("bucket", "key")
+        BUCKET_FIELD_NUMBER: _ClassVar[int]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        bucket: str
+        key: bytes
+        def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ...) -> None: ...
+    ITEMS_FIELD_NUMBER: _ClassVar[int]
+    items: _containers.RepeatedCompositeFieldContainer[TransactGetRequest.Item]
+    def __init__(self, items: _Optional[_Iterable[_Union[TransactGetRequest.Item, _Mapping]]] = ...) -> None: ...
+
+class TransactGetResponse(_message.Message):
+    __slots__ = ("responses",)
+    RESPONSES_FIELD_NUMBER: _ClassVar[int]
+    responses: _containers.RepeatedCompositeFieldContainer[GetResponse]
+    def __init__(self, responses: _Optional[_Iterable[_Union[GetResponse, _Mapping]]] = ...) -> None: ...
+
 class MergedValue(_message.Message):
     __slots__ = ("kind", "entries")
     class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):

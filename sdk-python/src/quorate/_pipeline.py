@@ -36,6 +36,8 @@ _PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
 _ROUTES_BY_SHARE = ("quorate-routing", "share")
 _UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
     "query": ("/quorate.kv.v1.KvService/Query", pb.QueryResponse),
+    "transact_write": ("/quorate.kv.v1.KvService/TransactWrite", pb.TransactWriteResponse),
+    "transact_get": ("/quorate.kv.v1.KvService/TransactGet", pb.TransactGetResponse),
     "scan": ("/quorate.kv.v1.KvService/Scan", pb.ScanResponse),
     "changes": ("/quorate.kv.v1.KvService/Changes", pb.ChangesResponse),
     "topology": ("/quorate.kv.v1.TopologyService/GetTopology", pb.GetTopologyResponse),
@@ -228,8 +230,10 @@ class Pipeline:
                 attempt.extra_millis = attempt.windows.extra_millis(delay_millis)
                 attempt.until = attempt.windows.until
                 attempt.overdue_at = now + PATIENCE_SECONDS + attempt.extra_millis / 1000
-            elif attempt.operation in ("get", "query"):
+            elif attempt.operation in ("get", "query", "transact_write", "transact_get"):
                 attempt.overdue_at = overdue_at  # A page of a scan or a watch takes long at a healthy node too.
+                if attempt.operation == "transact_write" and self._time_millis:
+                    attempt.request += _start_time(self._node_millis(now) - int(1000 * (now - attempt.began)))
             if attempt.operation in _UNARY_METHODS:
                 self._unary_calls += 1
                 self._tasks.spawn(self._call_unary(attempt))
@@ -363,3 +367,9 @@ class Pipeline:
         for attempt in self._unanswered.values():
             attempt.end(QuorateError(reason, f"the connection ended before the answer: {end.args[1]}"))
         self._unanswered.clear()
+
+
+def _start_time(millis: int) -> bytes:
+    """To append to a transaction. It keeps a node that resumes after a long pause from running the request again."""
+    seconds, rest = divmod(millis, 1000)
+    return pb.TransactWriteRequest(start_time=pb.Timestamp(seconds=seconds, nanos=rest * 1_000_000)).SerializeToString()

@@ -5,7 +5,7 @@ import time
 from contextlib import AbstractAsyncContextManager, suppress
 
 from . import _messages as pb
-from ._attempt import Operation
+from ._attempt import TRANSACTIONS, Operation
 from ._call import Call, Response, Target
 from ._errors import QuorateError
 from ._keys import key_text
@@ -24,6 +24,7 @@ TYPES_LEVEL = 6
 CHANGES_LEVEL = 7
 EXACT_EXPIRY_LEVEL = 8
 QUERY_LEVEL = 8
+TRANSACTIONS_LEVEL = 11
 _LEVEL_3_OPTIONS = ("ttl", "touch", "if_current")
 
 
@@ -46,7 +47,7 @@ class Session:
         target = call.target
         try:
             # A node ends the stream of a message that is too large, which would fail all the other calls on it.
-            if len(call.encoded) > MAX_REQUEST_BYTES:
+            if len(call.encoded) > MAX_REQUEST_BYTES and call.operation not in TRANSACTIONS:
                 raise QuorateError("VALUE_TOO_LARGE", f"key and value have {len(call.encoded)} bytes; nodes take at most 1 MiB")
             if not self.state.ring.epoch:
                 await self.fetch_ring(target.deadline)
@@ -59,6 +60,8 @@ class Session:
                 await self._require_level(TYPES_LEVEL, "bucket types", target.deadline)
             elif call.operation == "changes":
                 await self._require_level(CHANGES_LEVEL, "watches", target.deadline)
+            elif call.operation in TRANSACTIONS:
+                await self._require_level(TRANSACTIONS_LEVEL, "transactions", target.deadline)
             elif call.operation == "query":
                 await self._require_level(QUERY_LEVEL, "queries", target.deadline)
                 if not self.state.ring.has_separator(target.bucket):

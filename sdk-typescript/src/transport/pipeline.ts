@@ -12,11 +12,15 @@ import {
   QueryResponse,
   ScanRequest,
   ScanResponse,
+  TransactGetRequest,
+  TransactGetResponse,
+  TransactWriteRequest,
+  TransactWriteResponse,
 } from '../generated/quorate/kv/v1/kv_service.js';
 import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv/v1/topology_service.js';
 import type { Moment } from '../moment.js';
 import { FULL_SHARE } from '../order.js';
-import { type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
+import { isTransaction, type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
 import { PATIENCE_MILLIS } from '../retry.js';
 import type { Attempt } from './attempt.js';
 import type { Channel } from './channel.js';
@@ -29,6 +33,8 @@ const PIPELINE = '/quorate.kv.v1.KvService/Pipeline';
 const CHANGES = '/quorate.kv.v1.KvService/Changes';
 const QUERY = '/quorate.kv.v1.KvService/Query';
 const SCAN = '/quorate.kv.v1.KvService/Scan';
+const TRANSACT_GET = '/quorate.kv.v1.KvService/TransactGet';
+const TRANSACT_WRITE = '/quorate.kv.v1.KvService/TransactWrite';
 const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
 const MAX_SILENT_SECONDS = 25;
 /** A greeting or pong that has taken longer proves nothing, unless a call has waited all that time. */
@@ -150,13 +156,20 @@ export class Pipeline {
     for (const attempt of attempts) {
       const { request } = attempt;
       // A page of a scan or a watch takes long at a healthy node too.
-      if (request.kind === 'get' || request.kind === 'query') {
+      if (request.kind === 'get' || request.kind === 'query' || isTransaction(request)) {
         attempt.overdueAfterMillis = PATIENCE_MILLIS + roundTripMillis;
       }
       if (request.kind === 'scan') {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
       } else if (request.kind === 'query') {
         this.callUnary(attempt, QUERY, serialize(QueryRequest, request.message), QueryResponse);
+      } else if (request.kind === 'transact_write') {
+        // The start time keeps a node that resumes after a long pause from running the request again.
+        const startTime = this.timeMillis ? toDuration(nodeMillis - (now - attempt.began)) : undefined;
+        const message = serialize(TransactWriteRequest, { ...request.message, startTime });
+        this.callUnary(attempt, TRANSACT_WRITE, message, TransactWriteResponse);
+      } else if (request.kind === 'transact_get') {
+        this.callUnary(attempt, TRANSACT_GET, serialize(TransactGetRequest, request.message), TransactGetResponse);
       } else if (request.kind === 'changes') {
         this.callUnary(attempt, CHANGES, serialize(ChangesRequest, request.message), ChangesResponse);
       } else if (request.kind === 'topology') {
