@@ -12,6 +12,7 @@ import dev.quorate.benchmarks.faults.BenchRestartCommand;
 import dev.quorate.benchmarks.features.BenchChangesCommand;
 import dev.quorate.benchmarks.features.BenchCompressionCommand;
 import dev.quorate.benchmarks.features.BenchTlsCommand;
+import dev.quorate.benchmarks.features.BenchTransactionsCommand;
 import dev.quorate.benchmarks.features.BenchTypesCommand;
 import dev.quorate.benchmarks.load.KeyDistribution;
 import dev.quorate.benchmarks.load.Load;
@@ -101,6 +102,7 @@ import picocli.CommandLine.Option;
             BenchCompressionCommand.class,
             BenchTlsCommand.class,
             BenchTypesCommand.class,
+            BenchTransactionsCommand.class,
             BenchChangesCommand.class
         },
         footer = {

@@ -11,12 +11,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** etcd, through its gRPC API, whose reads are linearizable by default. It needs only three fields of etcd's messages, and names them by number. */
+/** etcd, through its gRPC API, whose reads are linearizable by default. It needs only a few fields of etcd's messages, and names them by number. */
 public final class EtcdTarget implements Target {
     private static final int REQUEST_KEY = 1;
     private static final int REQUEST_VALUE = 2;
     private static final int RESPONSE_PAIRS = 2;
 
+    private static final int TXN_SUCCESS = 2;
+    private static final int OPERATION_PUT = 2;
+    private static final MethodDescriptor<Empty, Empty> TXN = method("Txn");
     private static final MethodDescriptor<Empty, Empty> RANGE = method("Range");
     private static final MethodDescriptor<Empty, Empty> PUT = method("Put");
     private static final MethodDescriptor<Empty, Empty> DELETE_RANGE = method("DeleteRange");
@@ -47,6 +50,24 @@ public final class EtcdTarget implements Target {
                         completion);
             case DELETE -> client.call(DELETE_RANGE, message(request), answer -> null, completion);
         }
+    }
+
+    /** Puts these keys in one transaction. */
+    public void putAll(List<byte[]> keys, Completion completion) {
+        UnknownFieldSet.Field.Builder operations = UnknownFieldSet.Field.newBuilder();
+        for (byte[] key : keys) {
+            Empty put = message(UnknownFieldSet.newBuilder()
+                    .addField(REQUEST_KEY, field(key))
+                    .addField(REQUEST_VALUE, field(values.apply(key))));
+            operations.addLengthDelimited(
+                    message(UnknownFieldSet.newBuilder().addField(OPERATION_PUT, field(put.toByteArray())))
+                            .toByteString());
+        }
+        client.call(
+                TXN,
+                message(UnknownFieldSet.newBuilder().addField(TXN_SUCCESS, operations.build())),
+                answer -> null,
+                completion);
     }
 
     private static UnknownFieldSet.Field field(byte[] bytes) {

@@ -5,6 +5,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
+import dev.quorate.sdk.Transaction;
 import dev.quorate.sdk.Transport;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.sdk.WriteOptions;
@@ -96,6 +97,15 @@ public final class PipelineTarget implements Target {
         if (counted.isCompletedExceptionally()) {
             throw new IllegalStateException("counting an answer failed");
         }
+    }
+
+    /** Puts these keys in one transaction. */
+    public void putAll(List<byte[]> keys, Completion completion) {
+        Transaction transaction = client.transaction();
+        keys.forEach(key -> transaction.put(bucket.item(key), values.apply(key)));
+        var unused = transaction
+                .commitAsync()
+                .whenComplete((results, failure) -> completion.completed(failure == null ? null : reason(failure)));
     }
 
     private CompletableFuture<?> write(byte[] key) {
