@@ -1,13 +1,15 @@
-"""A shop with login, a cart and logout. Any worker process can serve any request, because the sessions are in Quorate."""
+"""A shop with login, a cart and a checkout. Any worker process can serve any request, since all state is in Quorate."""
 
 import os
 import re
+import secrets
 
 import quorate
 from flask import Flask, abort, redirect, render_template, request
 from werkzeug import Response
 from werkzeug.exceptions import HTTPException
 
+from orders import MAX_ITEMS, Orders
 from sessions import Sessions
 
 COOKIE = "session"
@@ -23,12 +25,13 @@ def connect() -> quorate.Client:
 app = Flask(__name__)
 client = connect()
 sessions = Sessions(client.bucket("sessions"), client.bucket("carts"))
+orders = Orders(client)
 
 
 @app.get("/")
 def show_cart() -> str:
     session, user = require_login()
-    return render_template("page.html", user=user, cart=sessions.cart(session))
+    return render_template("page.html", user=user, cart=sessions.cart(session), order=secrets.token_hex(16))
 
 
 @app.post("/login")
@@ -52,6 +55,17 @@ def add_item() -> Response:
 def empty_cart() -> Response:
     session, _ = require_login()
     sessions.empty_cart(session)
+    return redirect("/", 303)
+
+
+@app.post("/checkout")
+def checkout() -> Response:
+    session, user = require_login()
+    items = sessions.cart(session)
+    if len(items) > MAX_ITEMS:
+        abort(413, f"An order has at most {MAX_ITEMS} items. Nothing was ordered.")
+    if items:
+        sessions.remove_items(session, orders.place(field("order"), user, items))
     return redirect("/", 303)
 
 

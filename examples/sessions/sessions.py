@@ -30,9 +30,12 @@ class Sessions:
     def add_item(self, session: str, item: str) -> None:
         self._carts.add(session, item, ttl=LIFETIME_SECONDS)
 
+    def remove_items(self, session: str, items: list[str]) -> None:
+        self._carts.remove(session, *items)
+
     def empty_cart(self, session: str) -> None:
         """Names the items that it removes, so that a slow attempt cannot remove others that are added later."""
-        self._carts.remove(session, *self.cart(session))
+        self.remove_items(session, self.cart(session))
 
     def end(self, session: str) -> None:
         """Deletes the login first, because a cart without it is out of reach, and expires."""
