@@ -1,6 +1,8 @@
 // Command linearizability records what concurrent clients see through plain gRPC stubs, or through go-redis and gateways, and checks each
 // key's history with Porcupine.
 //
+// With -writes, the clients make transactions on groups of keys instead, and each group's history is checked.
+//
 // It shares no code with the nodes or the SDKs. A test drives it with one line of JSON for each step, and gets one line back.
 // The step {"endpoints": [...]} names the nodes or gateways to use, {"rate": 100} changes the pace, {"reuseAfterSeconds": 600} has the
 // clients return to the keys that they left so long ago, and {"check": true} ends the clients and checks their history.
@@ -42,6 +44,7 @@ func main() {
 	flag.StringVar(&load.prefix, "prefix", "key-", "begins all keys, which must not exist yet")
 	flag.Uint64Var(&load.seed, "seed", 1, "chooses the operations")
 	flag.IntVar(&load.rate, "rate", 1000, "the most operations a second")
+	writes := flag.String("writes", "", "make transactions, and write them with TransactWrite, or with MultiWrite, which is not atomic")
 	flag.Parse()
 
 	var cluster store = newGateways()
@@ -51,29 +54,53 @@ func main() {
 			log.Fatal(err)
 		}
 	}
-	load.start(cluster)
+	var clients runner = &plainRunner{&load, cluster}
+	if *writes != "" {
+		clients = newTransactions(cluster, &load, *writes == "MultiWrite")
+	}
+	clients.start()
 	steps, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	for {
 		var next step
 		if err := steps.Decode(&next); err != nil {
 			log.Fatal(err)
 		}
-		outage, lasting := load.outages.report(time.Now())
-		var found verdict
-		if next.Check {
-			found = check(load.stop(cluster))
-		} else if next.Rate > 0 {
-			load.pace.Reset(timePerKey(next.Rate))
-		} else if next.ReuseAfterSeconds > 0 {
-			load.reuseKeysLeftBefore(time.Now().Add(-time.Duration(next.ReuseAfterSeconds) * time.Second))
-		} else if len(next.Endpoints) > 0 {
+		if len(next.Endpoints) > 0 {
 			if err := cluster.use(next.Endpoints); err != nil {
 				log.Fatal(err)
 			}
 		}
-		answer := progress{load.answered.Load(), load.unknown.Load(), load.keysToReuse(), outage.Milliseconds(), lasting.Milliseconds(), found}
-		if err := answers.Encode(answer); err != nil {
+		if err := answers.Encode(clients.perform(next)); err != nil {
 			log.Fatal(err)
 		}
 	}
+}
+
+// A runner has the clients, and takes the test's steps.
+type runner interface {
+	start()
+	perform(next step) progress
+}
+
+type plainRunner struct {
+	load    *workload
+	cluster store
+}
+
+func (r *plainRunner) start() {
+	r.load.start(r.cluster)
+}
+
+func (r *plainRunner) perform(next step) progress {
+	load := r.load
+	outage, lasting := load.outages.report(time.Now())
+	var found verdict
+	if next.Check {
+		found = check(load.stop(r.cluster))
+	} else if next.Rate > 0 {
+		load.pace.Reset(timePerKey(next.Rate))
+	} else if next.ReuseAfterSeconds > 0 {
+		load.reuseKeysLeftBefore(time.Now().Add(-time.Duration(next.ReuseAfterSeconds) * time.Second))
+	}
+	return progress{load.answered.Load(), load.unknown.Load(), load.keysToReuse(), outage.Milliseconds(), lasting.Milliseconds(), found}
 }

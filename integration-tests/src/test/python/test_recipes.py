@@ -174,32 +174,39 @@ class RecipesTest(unittest.TestCase):
         self.assertEqual(sorted(recipes.customers_in(city) for city in cities), [[], ["erin"]])
         self.assertEqual(sum(recipes.by_city.partition(city).count() for city in cities), 1)
 
-    def test_a_move_that_breaks_off_gives_no_wrong_answer(self) -> None:
-        recipes.move("frank", "Rome")
-        with mock.patch.object(type(recipes.customers), "read", side_effect=SystemExit):
-            self.assertRaises(SystemExit, recipes.move, "frank", "Riga")
-        self.assertEqual((recipes.customers_in("Rome"), recipes.customers_in("Riga")), (["frank"], []))
-        with mock.patch.object(type(recipes.by_city.partition("Rome")), "delete", side_effect=SystemExit):
-            self.assertRaises(SystemExit, recipes.move, "frank", "Riga")
-        self.assertEqual((recipes.customers_in("Rome"), recipes.customers_in("Riga")), ([], ["frank"]))
-
-    def test_a_customer_without_a_city_can_move_also_at_a_second_attempt(self) -> None:
+    def test_a_customer_without_a_city_can_move_also_to_the_same_one(self) -> None:
         recipes.customers.put("grace", {"name": "Grace"})
-        with mock.patch.object(type(recipes.customers), "read", side_effect=SystemExit):
-            self.assertRaises(SystemExit, recipes.move, "grace", "Lima")
-        self.assertEqual(recipes.customers_in("Lima"), [])
+        recipes.move("grace", "Lima")
         recipes.move("grace", "Lima")
         self.assertEqual((recipes.customers_in("Lima"), recipes.customers.get("grace")["name"]), (["grace"], "Grace"))
 
-    def test_concurrent_and_repeated_transfers_overdraw_no_account(self) -> None:
-        recipes.Ledger("club").transfer("deposit", None, "alice", 30)
-        paid = at_once(10, lambda number: recipes.Ledger("club").transfer(f"fee {number % 5}", "alice", "bob", 10))
-        self.assertEqual((sum(paid[:5]), paid[5:]), (3, paid[:5]))
-        self.assertEqual(recipes.Ledger("club").catch_up(), {"alice": 0, "bob": 30})
 
-    def test_a_reader_of_the_log_stops_at_a_gap(self) -> None:
-        ledger = recipes.Ledger("gap")
-        ledger.log.put(1, {"id": "second", "from": "alice", "to": "bob", "amount": 5})
-        self.assertEqual(ledger.catch_up(), {})
-        ledger.log.put(0, {"id": "first", "from": None, "to": "alice", "amount": 5})
-        self.assertEqual(ledger.catch_up(), {"alice": 0, "bob": 5})
+class TransactionsTest(unittest.TestCase):
+    def test_of_those_who_want_one_address_only_one_becomes_a_user(self) -> None:
+        registered = at_once(6, lambda number: recipes.register(f"user {number}", "Ann", "ann@example.com"))
+        self.assertEqual(sum(registered), 1)
+        winner = f"user {registered.index(True)}"
+        self.assertEqual(recipes.emails.get("ann@example.com"), winner)
+        self.assertEqual(recipes.users.get_many(f"user {number}" for number in range(6)), {winner: "Ann"})
+
+    def test_concurrent_and_repeated_transfers_overdraw_no_account(self) -> None:
+        recipes.accounts.put_many({"alice": 30, "bob": 0})
+        paid = at_once(10, lambda number: recipes.transfer(f"fee {number % 5}", "alice", "bob", 10))
+        self.assertEqual((sum(paid[:5]), paid[5:]), (3, paid[:5]))
+        self.assertEqual(recipes.balances("alice", "bob"), [0, 30])
+
+    def test_a_transfer_to_an_unknown_account_takes_nothing(self) -> None:
+        recipes.accounts.put("carol", 5)
+        self.assertRaises(KeyError, recipes.transfer, "lost", "carol", "nobody", 5)
+        self.assertEqual(recipes.balances("carol", "nobody"), [5, None])
+
+    def test_readers_of_a_journal_see_whole_batches_without_gaps(self) -> None:
+        def use(number: int) -> list[str]:
+            while not recipes.append("cart", len(recipes.replay("cart")), [f"{number} opened", f"{number} closed"]):
+                pass
+            return recipes.replay("cart")
+
+        for seen in at_once(6, use):
+            self.assertEqual(seen, recipes.replay("cart")[: len(seen)])
+            self.assertEqual([event.replace("opened", "closed") for event in seen[::2]], seen[1::2])
+        self.assertEqual(len(recipes.replay("cart")), 12)

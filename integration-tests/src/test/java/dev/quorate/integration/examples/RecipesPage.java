@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The commands and the programs of docs/develop/recipes.md. */
+/** The commands and the programs of docs/develop/recipes.md, and of the page on transactions. */
 public final class RecipesPage {
     private RecipesPage() {}
 
@@ -29,7 +29,8 @@ public final class RecipesPage {
 
     private static List<String> found(String pattern) throws IOException {
         return Pattern.compile(pattern)
-                .matcher(Files.readString(Sdk.REPOSITORY.resolve("docs/develop/recipes.md")))
+                .matcher(Files.readString(Sdk.REPOSITORY.resolve("docs/develop/recipes.md"))
+                        + Files.readString(Sdk.REPOSITORY.resolve("docs/develop/transactions.md")))
                 .results()
                 .map(match -> match.group(1))
                 .toList();

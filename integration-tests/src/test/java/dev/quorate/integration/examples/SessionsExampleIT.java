@@ -13,6 +13,7 @@ import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +103,7 @@ final class SessionsExampleIT {
             // A worker connects at its first request.
             cluster.createBucket("sessions", "--type", "latest");
             cluster.createBucket("carts", "--type", "set");
+            cluster.createBucket("orders", "--type", "linearizable");
             try {
                 List<Shopper> sessions = shopThroughACrash(cluster, shop);
 
@@ -110,6 +112,7 @@ final class SessionsExampleIT {
                 for (Shopper session : sessions) {
                     session.assertLoggedOut();
                 }
+                assertACheckoutBuysOnce(cluster, shop);
                 assertThat(shop.log().lines().filter(line -> line.contains("Booting worker")))
                         .as("no worker has ended and been replaced")
                         .hasSize(SessionsShop.WORKERS);
@@ -122,6 +125,20 @@ final class SessionsExampleIT {
                 throw new AssertionError(failure + "\nThe log of the shop:\n" + shop.log(), failure);
             }
         }
+    }
+
+    private static void assertACheckoutBuysOnce(Cluster cluster, SessionsShop shop) {
+        Shopper buyer = new Shopper(
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), shop.awaitAddress(), "buyer");
+        buyer.logIn();
+        buyer.changeCart();
+        buyer.changeCart();
+        assertThat(buyer.checkOutTwice()).containsOnly("item0", "item1");
+        assertThat(cluster.operator()
+                        .succeeds(cluster.seeds(), "scan", "--bucket", "orders")
+                        .out()
+                        .lines())
+                .containsExactlyInAnyOrder("order/buyer/1\t[\"item0\", \"item1\"]", "sold/item0\t1", "sold/item1\t1");
     }
 
     private static List<Shopper> shopThroughACrash(Cluster cluster, SessionsShop shop) throws Exception {

@@ -77,6 +77,17 @@ final class Shopper {
                 .containsExactlyInAnyOrderElementsOf(cart);
     }
 
+    /** Sends the same form twice, with a new item in the cart in between. Returns the items of the order. */
+    Set<String> checkOutTwice() {
+        Set<String> ordered = Set.copyOf(cart);
+        post("/checkout", "order=1");
+        cart.clear();
+        changeCart();
+        post("/checkout", "order=1");
+        changeCart();
+        return ordered;
+    }
+
     void logOut() {
         post("/logout", "");
         cart.clear();

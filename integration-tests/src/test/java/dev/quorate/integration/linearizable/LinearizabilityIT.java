@@ -69,10 +69,7 @@ final class LinearizabilityIT {
         checker = Porcupine.build();
         System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
         try (Cluster prepared = Cluster.prepare(folder, plan())) {
-            cluster = prepared;
-            setLoops(cluster.node(2), 1);
-            setLoops(cluster.node(3), 4);
-            cluster.start();
+            start(prepared);
 
             JsonObject verdict = verdictOn("linearizable", OPERATIONS == 0 ? this::eachFault : this::longRun);
             Porcupine.assertLinearizable(verdict);
@@ -90,6 +87,41 @@ final class LinearizabilityIT {
                     .as("violated keys with siblings")
                     .isPositive();
         }
+    }
+
+    /** A bank and lists, with one faulty node at a time. Each phase lasts until every client has committed in it. */
+    @Test
+    void transactionsAreStrictlySerializableAndKnownUnderFaultsUnlikeBatches() throws Exception {
+        checker = Porcupine.build();
+        System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
+        try (Cluster prepared = Cluster.prepare(folder, plan())) {
+            start(prepared);
+
+            JsonObject verdict = verdictOn("transactions", "linearizable", "-writes TransactWrite", () -> {
+                limp();
+                kill(false);
+                pause();
+                kill(true);
+                joinReplaceAndLeave();
+            });
+            Porcupine.assertLinearizable(verdict, "get", "audit", "transfer", "append");
+            assertThat(verdict.get("unknown").getAsInt())
+                    .as("transactions with an unknown outcome")
+                    .isZero();
+
+            JsonObject ofBatches = verdictOn(
+                    "batches", "linearizable", "-writes MultiWrite", () -> goOn("no fault", 4 * OPERATIONS_PER_FAULT));
+            assertThat(ofBatches.get("violated").getAsInt())
+                    .as("violated groups of keys with MultiWrite")
+                    .isPositive();
+        }
+    }
+
+    private void start(Cluster prepared) throws IOException {
+        cluster = prepared;
+        setLoops(cluster.node(2), 1);
+        setLoops(cluster.node(3), 4);
+        cluster.start();
     }
 
     /** The founders that get signals and disk faults. A short run draws two, so that the others need no processes. */
@@ -118,10 +150,15 @@ final class LinearizabilityIT {
     }
 
     private JsonObject verdictOn(String type, Faults faults) throws Exception {
-        cluster.createBucket(type, "--type", type);
-        String options = "-bucket %s -ca '%s' -token %s -rate %s"
+        return verdictOn(type, type, "", faults);
+    }
+
+    private JsonObject verdictOn(String bucket, String type, String workload, Faults faults) throws Exception {
+        cluster.createBucket(bucket, "--type", type);
+        String options = "%s -bucket %s -ca '%s' -token %s -rate %s"
                 .formatted(
-                        type,
+                        workload,
+                        bucket,
                         cluster.operator().publicAuthority(),
                         cluster.operator().token(),
                         RATE);
@@ -129,7 +166,7 @@ final class LinearizabilityIT {
             clients = started;
             goOn("the start");
             faults.cause();
-            return clients.verdict("LinearizabilityIT: " + type);
+            return clients.verdict("LinearizabilityIT: " + bucket);
         }
     }
 

@@ -129,13 +129,18 @@ public final class Porcupine implements AutoCloseable {
     }
 
     public static void assertLinearizable(JsonObject verdict) {
+        assertLinearizable(verdict, "get", "put", "delete", "increment");
+    }
+
+    /** @param kinds of operations, each of which must have succeeded */
+    static void assertLinearizable(JsonObject verdict, String... kinds) {
         assertThat(verdict.get("violated").getAsInt())
                 .as("violated keys, such as%n%s", verdict.get("example").getAsString())
                 .isZero();
         assertThat(verdict.get("undecided").getAsInt())
                 .as("keys whose check took too long")
                 .isZero();
-        assertThat(verdict.getAsJsonObject("done").keySet()).containsOnly("get", "put", "delete", "increment");
+        assertThat(verdict.getAsJsonObject("done").keySet()).containsOnly(kinds);
     }
 
     @Override

@@ -1,14 +1,25 @@
 package dev.quorate.integration.sdk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.FormerRelease;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.Transaction;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -68,6 +79,42 @@ final class FormerSdksIT {
     @TestFactory
     Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
         return quickSituationsOf(FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous")));
+    }
+
+    /** Each SDK adds to a key that transactions change all the time, together with its twin. */
+    @Test
+    void thePreviousSdksWorkBesideTransactions() throws Throwable {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("beside-transactions"));
+        SdkDrivers drivers = former.allSdks();
+        Situation adding = Situation.of(
+                "Increments of a key that transactions lock",
+                "use {bucket: names, codec: text, key: shared}",
+                "increment {times: 20}",
+                "get -> {value: '*'}",
+                "scan {prefix: shared} -> {count: 1}");
+        try (QuorateClient client = nodes.cluster().client();
+                SdkDrivers.Running running = drivers.start()) {
+            Bucket<Long> numbers = client.bucket(
+                    "names",
+                    Codec.of(
+                            number -> Long.toString(number).getBytes(StandardCharsets.UTF_8),
+                            digits -> Long.valueOf(new String(digits, StandardCharsets.UTF_8))));
+            FutureTask<Map<String, String>> failures = new FutureTask<>(() -> nodes.run(adding, running.byName()));
+            new Thread(failures, "earlier SDKs").start();
+            long transactions = 0;
+            do {
+                Transaction both = client.transaction()
+                        .increment(numbers, "shared", 1000)
+                        .increment(numbers, "twin", 1000)
+                        .requestId("beside " + ++transactions);
+                Starvation.outlast(both::commit);
+            } while (!failures.isDone());
+
+            assertThat(failures.get()).isEmpty();
+            assertThat(numbers.get("twin").value()).isEqualTo(1000 * transactions);
+            assertThat(numbers.get("shared").value())
+                    .isEqualTo(1000 * transactions + 20L * running.byName().size());
+        }
     }
 
     private Stream<DynamicTest> quickSituationsOf(FormerSdks former) throws Exception {

@@ -257,6 +257,8 @@ final class JavaDriver implements SdkDriver {
         return switch (step.text("op")) {
             case "connect" -> connect(step);
             case "race" -> race(step);
+            case "transact" -> JavaTransactionSteps.commit(step, client(client));
+            case "transactGet" -> JavaTransactionSteps.get(step, client(client));
             case "lease", "held", "renew", "release" -> lease(step);
             case "page" -> page(step);
             case "heard" -> listeners.get(client).heard();

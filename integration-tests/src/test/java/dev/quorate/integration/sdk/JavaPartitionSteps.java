@@ -156,7 +156,7 @@ final class JavaPartitionSteps<T> {
         }
     }
 
-    private static SortKey sortKey(JsonElement given) {
+    static SortKey sortKey(JsonElement given) {
         return given.getAsJsonPrimitive().isNumber() ? SortKey.of(given.getAsLong()) : SortKey.of(given.getAsString());
     }
 

@@ -353,6 +353,9 @@ final class Relay implements AutoCloseable {
                 options.stream().map(WriteOptions::getRequestId).distinct().count());
         seen.addProperty("strict", options.stream().allMatch(each -> each.getMode() == Mode.MODE_STRICT));
         seen.add("attempts", attempts);
+        seen.addProperty(
+                "undated",
+                options.stream().filter(each -> each.getAttempt() == 0).count());
         // Attempts that are open at once travel on different streams, so the relay may read the later one first.
         JsonArray sortedAttempts = new JsonArray();
         options.stream().map(WriteOptions::getAttempt).sorted().forEach(sortedAttempts::add);

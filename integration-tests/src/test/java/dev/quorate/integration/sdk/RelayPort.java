@@ -14,9 +14,15 @@ import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.proto.kv.v1.TransactGetRequest;
+import dev.quorate.proto.kv.v1.TransactGetResponse;
+import dev.quorate.proto.kv.v1.TransactWriteRequest;
+import dev.quorate.proto.kv.v1.TransactWriteResponse;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.testing.Patience;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -229,6 +235,46 @@ final class RelayPort implements AutoCloseable {
                 client.onCompleted();
             } catch (StatusRuntimeException failed) {
                 client.onError(failed);
+            }
+        }
+
+        /** It counts as a put of its first key. One without a start time has the attempt 0. */
+        @Override
+        public void transactWrite(TransactWriteRequest request, StreamObserver<TransactWriteResponse> client) {
+            PutRequest put = PutRequest.newBuilder()
+                    .setBucket(request.getActions(0).getBucket())
+                    .setKey(request.getActions(0).getKey())
+                    .setOptions(WriteOptions.newBuilder()
+                            .setRequestId(request.getRequestId())
+                            .setAttempt(request.hasStartTime() ? 1 : 0))
+                    .build();
+            Fault fault = relay.plannedFor(
+                    RelayPort.this,
+                    PipelineRequest.Operation.newBuilder().setPut(put).build());
+            if (!passes(fault == Fault.HANG ? Fault.FREEZE : fault, client)) {
+                return;
+            }
+            try {
+                TransactWriteResponse response =
+                        KvServiceGrpc.newBlockingStub(node).transactWrite(request);
+                if (fault != Fault.MASK) {
+                    client.onNext(response);
+                    client.onCompleted();
+                    return;
+                }
+            } catch (StatusRuntimeException failed) {
+                if (fault != Fault.MASK) {
+                    client.onError(failed);
+                    return;
+                }
+            }
+            client.onError(StatusProto.toStatusException(relay.refusal()));
+        }
+
+        @Override
+        public void transactGet(TransactGetRequest request, StreamObserver<TransactGetResponse> client) {
+            if (passes(faultOfPage(GetRequest.getDefaultInstance()), client)) {
+                KvServiceGrpc.newStub(node).transactGet(request, client);
             }
         }
 

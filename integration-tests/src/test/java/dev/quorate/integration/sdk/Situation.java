@@ -145,9 +145,10 @@ record Situation(String name, List<Line> lines) {
         return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
     }
 
-    /** Groups are the same in both releases, whereas their SDKs repeat writes differently. */
+    /** Groups are the same in both releases, whereas their SDKs repeat writes differently. That release has no transactions. */
     boolean meetsThePreviousRelease() {
-        return (isQuickAndDirect() && !name.startsWith("Groups:")) || name.equals(REPEATED_WRITES);
+        return (isQuickAndDirect() && !name.startsWith("Groups:") && !name.startsWith("Transactions:"))
+                || name.equals(REPEATED_WRITES);
     }
 
     static Situation of(String name, String... steps) {

@@ -344,7 +344,7 @@ final class SituationRun implements AutoCloseable {
             result.getAsJsonArray("keys").forEach(key -> scanned.add(key.getAsString()));
             result.addProperty("scanned", scanned.size());
         }
-        if (result.has("values")) {
+        if (result.has("values") && result.get("values").isJsonObject()) {
             result.addProperty("size", result.getAsJsonObject("values").size());
         }
         if (fields.has("watched") && op.endsWith("Many")) {
@@ -428,9 +428,16 @@ final class SituationRun implements AutoCloseable {
         }
     }
 
-    /** Keeps what later steps may refer to. */
+    /** Keeps what later steps may refer to, and lifts the details of a transaction's failure into the result. */
     private void remember(JsonObject result) {
-        for (String field : List.of("context", "written", "position", "cursor")) {
+        for (String detail : List.of("action", "condition")) {
+            if (result.has("details")
+                    && result.get("details").isJsonObject()
+                    && result.getAsJsonObject("details").has(detail)) {
+                result.add(detail, result.getAsJsonObject("details").get(detail));
+            }
+        }
+        for (String field : List.of("context", "written", "position", "cursor", "version")) {
             if (result.has(field)) {
                 placeholders.put(
                         "%" + field.toUpperCase(Locale.ROOT), result.get(field).getAsString());

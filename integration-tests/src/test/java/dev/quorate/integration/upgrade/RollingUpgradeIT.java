@@ -38,12 +38,14 @@ import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.sdk.ActionResult;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.ScanOptions;
+import dev.quorate.sdk.Transaction;
 import dev.quorate.sdk.WriteOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -212,16 +214,21 @@ final class RollingUpgradeIT {
             ClusterNode back = cluster.node(3);
             goBack(trial, back, previous);
             untouched.putAll(writeOnce(client, "with both releases"));
-            // The previous release has the latest level too.
-            if (release != FormerRelease.PREVIOUS) {
-                assertRefusesTheUpgrade(cluster, back);
-            }
+            assertRefusesTheUpgrade(cluster, back);
             replace(trial, back, Programs.THIS_RELEASE);
+            assertThatThrownBy(() -> transfer(client, "too early").commit())
+                    .hasMessageContaining("kvctl cluster upgrade");
+            assertThat(cluster.kvctl("txn", "--bucket", "linearizable", "--incr", "ann=1")
+                            .err())
+                    .contains("kvctl cluster upgrade");
 
             trial.phase("the level is raised");
             cluster.upgrade();
             assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             redis.awaitAWrite();
+            assertThat(Starvation.outlast(transfer(client, "at the new level")::commit))
+                    .extracting(ActionResult::number)
+                    .containsExactly(-1L, 1L);
             redis.moveToAGatewayOfThisRelease();
             trial.goOnFor(OPERATIONS);
             trial.endLoad();
@@ -230,6 +237,14 @@ final class RollingUpgradeIT {
             trial.judge();
             awaitEveryReplicaHolds(cluster, untouched);
         }
+    }
+
+    private static Transaction transfer(QuorateClient client, String id) {
+        Bucket<byte[]> accounts = client.bucket("linearizable");
+        return client.transaction()
+                .increment(accounts, "ann", -1)
+                .increment(accounts, "bob", 1)
+                .requestId(id);
     }
 
     /** A key drops out if a starved node leaves the outcome of its increment unknown. */

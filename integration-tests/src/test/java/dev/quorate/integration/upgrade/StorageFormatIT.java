@@ -245,6 +245,19 @@ final class StorageFormatIT {
         assertThat(kvctl("bucket", "ls")).contains("latest, local");
     }
 
+    /** Commit 24c1639a wrote one node, which was killed amid transfers of 7 from each of 64 accounts to another. 14 keys are locked. */
+    @Test
+    void settlesTheLocksOfFormat11() throws Exception {
+        open("11", 1);
+
+        for (int pair = 0; pair < 64; pair++) {
+            String received = kvctl("get", "to" + pair, "--bucket", "accounts");
+            assertThat(Long.parseLong(received.strip()) % 7).isZero();
+            assertThat(kvctl("get", "from" + pair, "--bucket", "accounts")).isEqualTo("-" + received);
+        }
+        assertThat(kvctl("mget", "owner", "--bucket", "accounts", "--atomic")).contains("Ann");
+    }
+
     static void unpack(String format, Path into) throws IOException, InterruptedException {
         String archive =
                 ARCHIVES.resolve("storage-format-" + format + ".tar.gz").toString();

@@ -1,0 +1,163 @@
+package dev.quorate.integration.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterPlan;
+import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.Starvation;
+import dev.quorate.integration.load.Trial;
+import dev.quorate.integration.process.Programs.Ended;
+import dev.quorate.integration.sdk.Sdk;
+import dev.quorate.sdk.ActionResult;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.Transaction;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kvctl txn} and the largest transaction, on three nodes. The conformance suite has the calls of the SDKs. */
+@ExtendWith(NodeLogs.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class TransactionsIT {
+    private static final int MAX_KEYS = 128;
+
+    private Path folder;
+    private Cluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws IOException {
+        folder = temporary;
+        cluster = Cluster.start(
+                folder.resolve("cluster"),
+                ClusterPlan.of(3, Trial.SEED)
+                        .inThisJvm()
+                        .withSettings("replication: {maxRecord: 1MiB, maxSiblings: 2}\n")
+                        .withStorage(
+                                Path.of("data"),
+                                "{dir: %s, memoryTable: 8MiB, logSegment: 16MiB, logQueue: 4MiB, reserve: 16MiB, reservePercent: 0}"));
+        for (String bucket : List.of("users", "emails", "accounts")) {
+            cluster.createBucket(bucket, "--type", "linearizable");
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private Ended kvctl(String words) {
+        return cluster.kvctl(words.split(" "));
+    }
+
+    private static void assertEnds(Ended ended, int exitCode, String... said) {
+        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
+        assertThat(ended.out() + ended.err()).contains(said);
+    }
+
+    @Test
+    void theCommandsOfTheManualWork() throws IOException {
+        String page = Files.readString(Sdk.REPOSITORY.resolve("docs/develop/transactions.md"));
+        Path file = Files.writeString(folder.resolve("claim.json"), block("json", page));
+        List<Ended> ended = block("sh", page)
+                .lines()
+                .map(line -> kvctl(line.replace("kvctl ", "").replace("claim.json", file.toString()) + " -o json"))
+                .toList();
+
+        assertEnds(
+                ended.get(0),
+                0,
+                "{\"committed\":true,\"results\":[{\"bucket\":\"accounts\",\"key\":\"ann\",\"existed\":false,\"version\":\"",
+                "\"value\":\"1\"}]}");
+        assertEnds(ended.get(1), 0, "\"value\":\"100\"", "\"value\":\"1\"");
+        assertEnds(ended.get(2), 0, "\"bucket\":\"emails\"");
+        assertEnds(
+                kvctl("txn " + file + " --bucket users -o json"),
+                6,
+                "{\"committed\":false,\"action\":1,\"condition\":\"if_absent\"}");
+        assertEnds(kvctl("get count --bucket users"), 0, "1\n");
+    }
+
+    private static String block(String language, String page) {
+        MatchResult first = Pattern.compile("(?s)```" + language + "\n(.*?)```")
+                .matcher(page)
+                .results()
+                .findFirst()
+                .orElseThrow();
+        return first.group(1);
+    }
+
+    @Test
+    void optionsMakeOneActionForEachKeyInTheOrderOfFirstMention() {
+        assertEnds(kvctl("txn -b users --incr b=2 --put a=x=y --if-absent b --del c --request-id once"), 0, "ACTION");
+        assertEnds(kvctl("txn -b users --incr b=2 --put a=x=y --if-absent b --del c --request-id once"), 0, "ACTION");
+        assertThat(kvctl("mget a b -b users --atomic").out()).containsPattern("a +x=y .*\nb +2 ");
+
+        assertEnds(kvctl("txn -b users --put c=v --if-version b=1 --if-present c -o json"), 6, "\"committed\":false");
+        assertEnds(
+                kvctl("txn -b users --put c=v --if-version b=1 -o json"),
+                6,
+                "\"action\":1,\"condition\":\"if_version\"");
+        assertEnds(kvctl("txn -b users --incr b=3 --request-id once"), 2, "other actions");
+        assertEnds(kvctl("get c -b users"), 4, "c");
+    }
+
+    @Test
+    void badInputWritesNothingAndNamesItsAction() {
+        String tooMany = IntStream.rangeClosed(0, MAX_KEYS)
+                .mapToObj(key -> " --put bad" + key + "=v")
+                .collect(Collectors.joining());
+        assertEnds(kvctl("txn -b emails" + tooMany), 2, "Action 128", "not 129");
+        assertEnds(kvctl("txn -b emails --put bad0=v --put bad1=v --del bad1"), 2, "action 1", "second change");
+        assertEnds(kvctl("txn -b emails --put bad0"), 2, "KEY=VALUE");
+        assertEnds(kvctl("txn -b emails --incr bad0=1.5"), 2, "whole number");
+        assertEnds(kvctl("txn -b emails"), 2, "no action");
+        assertEnds(kvctl("txn -b emails missing.json"), 2, "no such file");
+        assertEnds(kvctl("txn --put bad0=v"), 6, "Action 0", "linearizable");
+        assertEnds(kvctl("txn -b nowhere --put bad0=v"), 4, "Action 0");
+        assertEnds(kvctl("mget bad0 bad0 -b emails --atomic"), 2, "Action 1");
+        assertThat(kvctl("scan -b emails --prefix bad").out()).isEmpty();
+    }
+
+    @Test
+    void theLargestTransactionCommitsWhileAClientPollsOneOfItsKeys() {
+        try (QuorateClient client = cluster.client()) {
+            Bucket<byte[]> accounts = client.bucket("accounts");
+            Transaction largest = client.transaction().requestId("largest");
+            byte[] value = new byte[(4 << 20) / MAX_KEYS - 32];
+            new Random(Trial.SEED).nextBytes(value);
+            IntStream.range(0, MAX_KEYS).forEach(key -> largest.put(accounts, "large" + key, value));
+
+            CompletableFuture<List<ActionResult>> commit = CompletableFuture.supplyAsync(
+                    () -> Starvation.outlast(largest::commit), task -> new Thread(task, "commit").start());
+            while (!commit.isDone()) {
+                Starvation.outlast(() -> accounts.get("large0"));
+            }
+
+            assertThat(commit.join()).hasSize(MAX_KEYS);
+            assertThat(accounts.get("large127").value()).isEqualTo(value);
+            assertEnds(
+                    cluster.kvctl(Stream.concat(
+                                    Stream.of("mget", "-b", "accounts", "--atomic"),
+                                    IntStream.range(0, MAX_KEYS).mapToObj(key -> "large" + key))
+                            .toArray(String[]::new)),
+                    2,
+                    "read fewer keys at once");
+        }
+    }
+}
