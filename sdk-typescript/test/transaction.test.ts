@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ActionOptions, Client } from '../src/index.js';
 
-test('transactions: no condition gets lost', () => {
+void test('transactions: no condition gets lost', () => {
   const client = new Client([]);
   const mistakes = [
     { ifVersion: undefined },
@@ -19,7 +19,7 @@ test('transactions: no condition gets lost', () => {
   }
 });
 
-test('transactions: an empty request id is refused', async () => {
+void test('transactions: an empty request id is refused', async () => {
   const client = new Client([]);
   await assert.rejects(client.transaction().delete(client.bucket('users'), '17').commit({ requestId: '' }), TypeError);
 });
