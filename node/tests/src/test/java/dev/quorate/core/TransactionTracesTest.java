@@ -24,8 +24,8 @@ import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.ClientTransaction.Action;
-import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.KeyAction;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
@@ -166,8 +166,8 @@ class TransactionTracesTest {
     void ofTwoTransactionsThatCheckEachOthersKeyOneFails() {
         Runnable ofD = world.park(D, Lock.class, "u");
         Runnable ofE = world.park(E, Lock.class, "v");
-        var first = world.commit(D, "d", onlyIf(Condition.ABSENT, look("v")), put("u", "1"));
-        var second = world.commit(E, "e", onlyIf(Condition.ABSENT, look("u")), put("v", "1"));
+        var first = world.commit(D, "d", onlyIf(KeyCondition.ABSENT, look("v")), put("u", "1"));
+        var second = world.commit(E, "e", onlyIf(KeyCondition.ABSENT, look("u")), put("v", "1"));
         ofD.run();
         ofE.run();
         answerOf(first);
@@ -350,8 +350,8 @@ class TransactionTracesTest {
     @Test
     void aConditionThatTheOwnCommitHasBrokenIsNoFailure() {
         Runnable lock = world.park(E, Lock.class);
-        var late = world.commit(E, "t", onlyIf(Condition.ABSENT, put("z", "1")));
-        var first = world.commit(D, "t", onlyIf(Condition.ABSENT, put("z", "1")));
+        var late = world.commit(E, "t", onlyIf(KeyCondition.ABSENT, put("z", "1")));
+        var first = world.commit(D, "t", onlyIf(KeyCondition.ABSENT, put("z", "1")));
         lock.run();
         assertThat(answerOf(late)).isEqualTo(answerOf(first));
     }
@@ -359,7 +359,7 @@ class TransactionTracesTest {
     @Test
     void aRefusalOfAnAbortedRunIsNotReported() {
         Runnable decide = world.park(D, Decide.class);
-        var first = world.commit(D, "t", put("x", "9"), onlyIf(Condition.PRESENT, look("z")));
+        var first = world.commit(D, "t", put("x", "9"), onlyIf(KeyCondition.PRESENT, look("z")));
         assertThat(world.get("x")).isEqualTo("10");
         world.write(put("z", "1"));
         decide.run();
@@ -368,9 +368,9 @@ class TransactionTracesTest {
 
     @Test
     void aFailureIsFinal() {
-        Failure first = failureOf(world.commit(D, "t", put("x", "9"), onlyIf(Condition.PRESENT, look("z"))));
+        Failure first = failureOf(world.commit(D, "t", put("x", "9"), onlyIf(KeyCondition.PRESENT, look("z"))));
         world.write(put("z", "1"));
-        assertThat(failureOf(world.commit(E, "t", put("x", "9"), onlyIf(Condition.PRESENT, look("z")))))
+        assertThat(failureOf(world.commit(E, "t", put("x", "9"), onlyIf(KeyCondition.PRESENT, look("z")))))
                 .isEqualTo(first);
         assertThat(world.get("x")).isEqualTo("10");
     }
@@ -483,9 +483,9 @@ class TransactionTracesTest {
     @Test
     void aLockJudgesAndSetsExpiries() {
         answerOf(world.commit(D, "t", put("z", "1", WINDOW)));
-        answerOf(world.commit(D, "u", onlyIf(Condition.PRESENT, look("z"))));
+        answerOf(world.commit(D, "u", onlyIf(KeyCondition.PRESENT, look("z"))));
         world.nodes.moveClocks(WINDOW);
-        assertThat(failureOf(world.commit(D, "v", onlyIf(Condition.PRESENT, look("z"))))
+        assertThat(failureOf(world.commit(D, "v", onlyIf(KeyCondition.PRESENT, look("z"))))
                         .kind())
                 .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
     }
@@ -494,9 +494,9 @@ class TransactionTracesTest {
     void aRepeatedLockSeesThatItsValueHasExpired() {
         world.write(put("z", "1", Duration.ofSeconds(3)));
         world.park(D, Decide.class);
-        world.start(D, "t", onlyIf(Condition.PRESENT, look("z")), put("x", "9"));
+        world.start(D, "t", onlyIf(KeyCondition.PRESENT, look("z")), put("x", "9"));
         world.nodes.moveClocks(Duration.ofSeconds(3));
-        assertThat(failureOf(world.commit(E, "t", onlyIf(Condition.PRESENT, look("z")), put("x", "9")))
+        assertThat(failureOf(world.commit(E, "t", onlyIf(KeyCondition.PRESENT, look("z")), put("x", "9")))
                         .kind())
                 .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
     }
@@ -512,7 +512,7 @@ class TransactionTracesTest {
         world.nodes.pass(Duration.ofSeconds(3));
         world.write(put("z", "1", WINDOW));
         Runnable resolve = world.park(D, Resolve.class);
-        world.start(D, "t", onlyIf(Condition.PRESENT, look("z")));
+        world.start(D, "t", onlyIf(KeyCondition.PRESENT, look("z")));
         // The value has not expired for the owner that will unlock it.
         world.nodes.node(B).clockAhead = WINDOW;
         world.nodes.pass(Duration.ofSeconds(2));
@@ -530,7 +530,7 @@ class TransactionTracesTest {
         decide.run();
         answerOf(transfer);
         assertThat(failureOf(world.commit(D, "u", TRANSFER)).kind()).isEqualTo(Failure.Kind.STORAGE_FULL);
-        answerOf(world.commit(D, "v", delete("x"), onlyIf(Condition.PRESENT, look("y"))));
+        answerOf(world.commit(D, "v", delete("x"), onlyIf(KeyCondition.PRESENT, look("y"))));
         assertThat(textOf(answerOf(world.read(D, look("x"), look("y"))).values()))
                 .isEqualTo("- 11");
     }
@@ -550,8 +550,8 @@ class TransactionTracesTest {
                         Bytes.EMPTY)
                 .withType(BucketType.LINEARIZABLE, 1)));
         Runnable decide = world.park(D, Decide.class);
-        var transfer =
-                world.commit(D, "t", increment("x", -1), new Action("other", Bytes.utf8("z"), Condition.ABSENT, null));
+        var transfer = world.commit(
+                D, "t", increment("x", -1), new KeyAction("other", Bytes.utf8("z"), KeyCondition.ABSENT, null));
         world.changeBuckets(all -> all.without(all.named("other").id()));
         decide.run();
         answerOf(transfer);

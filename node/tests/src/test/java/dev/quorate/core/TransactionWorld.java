@@ -7,8 +7,8 @@ import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientTransaction;
-import dev.quorate.core.operation.ClientTransaction.Action;
-import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.KeyAction;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
@@ -43,7 +43,7 @@ final class TransactionWorld {
     /** Longer than a record lives. */
     static final Duration AGE = Duration.ofSeconds(35);
 
-    static final Action[] TRANSFER = {increment("x", -1), increment("y", 1)};
+    static final KeyAction[] TRANSFER = {increment("x", -1), increment("y", 1)};
 
     private static final Duration MOMENT = Duration.ofMillis(600);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -66,42 +66,42 @@ final class TransactionWorld {
         write(put("y", "10"));
     }
 
-    static Action put(String key, String value) {
+    static KeyAction put(String key, String value) {
         return put(key, value, null);
     }
 
-    static Action put(String key, String value, @Nullable Duration life) {
+    static KeyAction put(String key, String value, @Nullable Duration life) {
         return action(key, ClientTransaction.write("", Bytes.utf8(key), Bytes.utf8(value), null, life, null));
     }
 
-    static Action delete(String key) {
+    static KeyAction delete(String key) {
         return action(key, ClientTransaction.write("", Bytes.utf8(key), null, null, null, null));
     }
 
-    static Action increment(String key, long amount) {
+    static KeyAction increment(String key, long amount) {
         return action(
                 key, ClientTransaction.write("", Bytes.utf8(key), null, new Mutation.Increment(amount), null, null));
     }
 
-    static Action look(String key) {
+    static KeyAction look(String key) {
         return action(key, null);
     }
 
-    static Action onlyIf(Condition condition, Action action) {
-        return new Action(action.bucket(), action.key(), condition, action.write());
+    static KeyAction onlyIf(KeyCondition condition, KeyAction action) {
+        return new KeyAction(action.bucket(), action.key(), condition, action.write());
     }
 
-    private static Action action(String key, @Nullable ClientWrite write) {
-        return new Action("", Bytes.utf8(key), Condition.NONE, write);
+    private static KeyAction action(String key, @Nullable ClientWrite write) {
+        return new KeyAction("", Bytes.utf8(key), KeyCondition.NONE, write);
     }
 
     /** Calls with the same id are attempts of one request. */
-    CompletableFuture<Result<TransactionAnswer>> commit(int node, String id, Action... actions) {
+    CompletableFuture<Result<TransactionAnswer>> commit(int node, String id, KeyAction... actions) {
         return afterAMoment(send(node, id, ConsensusWorld.TIMEOUT, actions));
     }
 
     /** As {@link #commit}, for a call whose answer does not matter. */
-    void start(int node, String id, Action... actions) {
+    void start(int node, String id, KeyAction... actions) {
         ClientCalls.begun(commit(node, id, actions));
     }
 
@@ -111,7 +111,7 @@ final class TransactionWorld {
     }
 
     /** No time passes. */
-    CompletableFuture<Result<TransactionAnswer>> send(int node, String id, Duration timeout, Action... actions) {
+    CompletableFuture<Result<TransactionAnswer>> send(int node, String id, Duration timeout, KeyAction... actions) {
         long startMillis = startMillisById.computeIfAbsent(
                 id, first -> replica(node).lifetimes().nowMillis());
         return nodes.router(node)
@@ -119,14 +119,14 @@ final class TransactionWorld {
                 .toCompletableFuture();
     }
 
-    CompletableFuture<Result<TransactionAnswer>> read(int node, Action... keys) {
+    CompletableFuture<Result<TransactionAnswer>> read(int node, KeyAction... keys) {
         return afterAMoment(nodes.router(node)
                 .transact(ClientTransaction.reading(List.of(keys)), ConsensusWorld.TIMEOUT)
                 .toCompletableFuture());
     }
 
     /** As a plain call. */
-    void write(Action action) {
+    void write(KeyAction action) {
         answerOf(afterAMoment(nodes.router(ConsensusWorld.A)
                 .write(Objects.requireNonNull(action.write()), null)
                 .toCompletableFuture()));

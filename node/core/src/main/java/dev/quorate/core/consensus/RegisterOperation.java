@@ -24,7 +24,7 @@ public sealed interface RegisterOperation {
     }
 
     /** A step of a transaction, on this key. */
-    record TakeStep(Key key, TransactionStep step) implements RegisterOperation {
+    record ApplyStep(Key key, TransactionStep step) implements RegisterOperation {
         @Override
         public boolean addsValue() {
             return step.addsValue();

@@ -112,7 +112,7 @@ public final class Registers {
             RegisterOperation operation, Key key, KeyHash hash, Duration timeout, Consumer<Result<Chosen>> done) {
         KeyQueue queue = queues.get(hash);
         Failure refusal = operation.addsValue() ? refusedByStorage(WriteKind.CLIENT_PUT) : null;
-        boolean releases = operation instanceof RegisterOperation.TakeStep take
+        boolean releases = operation instanceof RegisterOperation.ApplyStep take
                 && take.step().releases();
         if (queue != null && queue.waiting.size() >= MAX_WAITING && !releases) {
             refusal = refusalOfFullQueue();

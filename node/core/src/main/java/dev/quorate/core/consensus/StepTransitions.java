@@ -4,8 +4,8 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionRecord;
-import dev.quorate.core.operation.TransactionRecord.Outcome;
-import dev.quorate.core.operation.TransactionRecord.Status;
+import dev.quorate.core.operation.TransactionRecord.RunOutcome;
+import dev.quorate.core.operation.TransactionRecord.RunStatus;
 import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
@@ -70,33 +70,34 @@ final class StepTransitions {
         // The start time also decides conflicts, so a client cannot date it back.
         TransactionRecord pending = record == null
                 ? new TransactionRecord(
-                        version, Math.max(begin.startMillis(), nowMillis), 0, begin.digest(), Outcome.PENDING)
+                        version, Math.max(begin.startMillis(), nowMillis), 0, begin.digest(), RunOutcome.PENDING)
                 : new TransactionRecord(
                         version,
                         Math.max(begin.startMillis(), record.startMillis()),
                         record.restarts() + 1,
                         record.digest(),
-                        Outcome.PENDING);
+                        RunOutcome.PENDING);
         return Result.of(stored(pending, state, version));
     }
 
     /** A pending run of a much earlier call is not shared, since its record could expire while this call is still repeated. */
     private static boolean restarts(Begin begin, TransactionRecord record, long windowMillis) {
         boolean isStale =
-                record.status() == Status.PENDING && begin.startMillis() - record.startMillis() > windowMillis;
-        return (record.status() == Status.ABORTED || isStale) && record.digest().equals(begin.digest());
+                record.status() == RunStatus.PENDING && begin.startMillis() - record.startMillis() > windowMillis;
+        return (record.status() == RunStatus.ABORTED || isStale)
+                && record.digest().equals(begin.digest());
     }
 
     /** Null if the record stays as it is: a run is decided once (transactions.md M4). */
     private static @Nullable TransactionRecord decided(Decide decide, @Nullable TransactionRecord record) {
-        return record != null && record.begin() == decide.begin() && record.status() == Status.PENDING
+        return record != null && record.begin() == decide.begin() && record.status() == RunStatus.PENDING
                 ? record.with(decide.outcome())
                 : null;
     }
 
     private static @Nullable TransactionRecord finished(Finish finish, @Nullable TransactionRecord record) {
         return record != null && record.begin() == finish.begin() && record.isUnfinished()
-                ? record.with(Outcome.committed(List.of(), record.outcome().results()))
+                ? record.with(RunOutcome.committed(List.of(), record.outcome().results()))
                 : null;
     }
 

@@ -51,7 +51,7 @@ final class Transitions {
         if (state.intent() != null && operation.waitsFor(state.intent())) {
             return Result.of(state);
         }
-        if (operation instanceof RegisterOperation.TakeStep take) {
+        if (operation instanceof RegisterOperation.ApplyStep take) {
             return steps.apply(take.key(), take.step(), state, version, nowMillis);
         }
         return operation instanceof RegisterOperation.ReadValue read

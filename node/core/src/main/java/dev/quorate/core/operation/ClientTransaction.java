@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param requestId empty if the client gave none
  * @param startMillis of the first attempt, in Unix time; 0 for now
  */
-public record ClientTransaction(List<Action> actions, boolean reads, String user, Bytes requestId, long startMillis) {
+public record ClientTransaction(
+        List<KeyAction> actions, boolean reads, String user, Bytes requestId, long startMillis) {
     public static final int MAX_ACTIONS = 128;
 
     /** Of the values and contexts in an answer. With the other fields of all keys, it fits into a message of 4 MiB. */
@@ -26,17 +27,17 @@ public record ClientTransaction(List<Action> actions, boolean reads, String user
     public static final String ACTION = "action";
 
     /** @param write a put, delete or increment of this key, without a condition; null if the key is only checked or read */
-    public record Action(
+    public record KeyAction(
             String bucket,
             Bytes key,
-            Condition condition,
+            KeyCondition condition,
             @Nullable ClientWrite write) {}
 
     /** @param version 0 for an absent key, or that of one of the constants */
-    public record Condition(long version) {
-        public static final Condition NONE = new Condition(-1);
-        public static final Condition PRESENT = new Condition(-2);
-        public static final Condition ABSENT = new Condition(0);
+    public record KeyCondition(long version) {
+        public static final KeyCondition NONE = new KeyCondition(-1);
+        public static final KeyCondition PRESENT = new KeyCondition(-2);
+        public static final KeyCondition ABSENT = new KeyCondition(0);
 
         /** @param presentVersion 0 without a value */
         public boolean isMetBy(long presentVersion) {
@@ -70,7 +71,7 @@ public record ClientTransaction(List<Action> actions, boolean reads, String user
     }
 
     /** Reads these keys, whose actions have no conditions. */
-    public static ClientTransaction reading(List<Action> actions) {
+    public static ClientTransaction reading(List<KeyAction> actions) {
         return new ClientTransaction(actions, true, "", Bytes.EMPTY, 0);
     }
 
@@ -109,7 +110,7 @@ public record ClientTransaction(List<Action> actions, boolean reads, String user
     /** Equal exactly for equal actions, so that a retry can be told from another transaction with the same request id. */
     public Bytes encodedActions() {
         ByteWriter out = new ByteWriter(64 * actions.size());
-        for (Action action : actions) {
+        for (KeyAction action : actions) {
             out.text(action.bucket);
             out.sized(action.key);
             out.varint(action.condition.version);

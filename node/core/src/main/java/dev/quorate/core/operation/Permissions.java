@@ -19,7 +19,7 @@ public final class Permissions {
     }
 
     /** A key that is only checked or read needs the right to read. */
-    public static boolean allow(User user, ClientTransaction.Action action) {
+    public static boolean allow(User user, ClientTransaction.KeyAction action) {
         return action.write() == null ? user.mayRead(action.bucket(), action.key()) : allow(user, action.write());
     }
 

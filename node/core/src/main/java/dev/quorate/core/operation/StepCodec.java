@@ -8,7 +8,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
-import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
@@ -73,7 +73,7 @@ public final class StepCodec {
         TransactionStep step = switch (in.intBetween(BEGIN, FINISH, "kind of a step")) {
             case BEGIN -> new Begin(number(in), new KeyHash(in.fixed64(), in.fixed64()), flag(in));
             case LOCK -> lock(in);
-            case DECIDE -> new Decide(number(in), TransactionRecord.Outcome.read(in));
+            case DECIDE -> new Decide(number(in), TransactionRecord.RunOutcome.read(in));
             case RESOLVE -> new Resolve(run(in), number(in));
             default -> new Finish(number(in));
         };
@@ -137,7 +137,7 @@ public final class StepCodec {
         return new Lock(
                 run(in),
                 in.intBetween(1, Integer.MAX_VALUE, "lock timeout"),
-                new Condition(in.varint()),
+                new KeyCondition(in.varint()),
                 flag(in) ? keyWrite(in) : null,
                 flag(in),
                 flag(in));

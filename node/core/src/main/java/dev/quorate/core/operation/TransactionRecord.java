@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param restarts how many earlier runs were aborted
  * @param digest of the actions
  */
-public record TransactionRecord(long begin, long startMillis, int restarts, KeyHash digest, Outcome outcome) {
+public record TransactionRecord(long begin, long startMillis, int restarts, KeyHash digest, RunOutcome outcome) {
     private static final int MAX_TEXT_BYTES = 1 << 16;
 
     /** Stored as the ordinal: only append new ones. */
-    public enum Status {
+    public enum RunStatus {
         PENDING,
         /** This run will never commit. The request may begin another one. */
         ABORTED,
@@ -47,20 +47,20 @@ public record TransactionRecord(long begin, long startMillis, int restarts, KeyH
      * @param results of a commit
      * @param failure null unless it has failed
      */
-    public record Outcome(
-            Status status,
+    public record RunOutcome(
+            RunStatus status,
             List<LockedKey> unresolved,
             List<ActionResult> results,
             @Nullable Failure failure) {
-        public static final Outcome PENDING = new Outcome(Status.PENDING, List.of(), List.of(), null);
-        public static final Outcome ABORTED = new Outcome(Status.ABORTED, List.of(), List.of(), null);
+        public static final RunOutcome PENDING = new RunOutcome(RunStatus.PENDING, List.of(), List.of(), null);
+        public static final RunOutcome ABORTED = new RunOutcome(RunStatus.ABORTED, List.of(), List.of(), null);
 
-        public static Outcome failed(Failure failure) {
-            return new Outcome(Status.FAILED, List.of(), List.of(), failure);
+        public static RunOutcome failed(Failure failure) {
+            return new RunOutcome(RunStatus.FAILED, List.of(), List.of(), failure);
         }
 
-        public static Outcome committed(List<LockedKey> unresolved, List<ActionResult> results) {
-            return new Outcome(Status.COMMITTED, unresolved, results, null);
+        public static RunOutcome committed(List<LockedKey> unresolved, List<ActionResult> results) {
+            return new RunOutcome(RunStatus.COMMITTED, unresolved, results, null);
         }
 
         void writeTo(ByteWriter out) {
@@ -72,7 +72,7 @@ public record TransactionRecord(long begin, long startMillis, int restarts, KeyH
                     out.text(name);
                     out.text(value);
                 });
-            } else if (status == Status.COMMITTED) {
+            } else if (status == RunStatus.COMMITTED) {
                 out.varint(unresolved.size());
                 for (LockedKey locked : unresolved) {
                     StepCodec.write(out, locked.key);
@@ -83,8 +83,8 @@ public record TransactionRecord(long begin, long startMillis, int restarts, KeyH
             }
         }
 
-        static Outcome read(ByteReader in) {
-            return switch (Status.values()[in.intBetween(0, Status.values().length - 1, "status")]) {
+        static RunOutcome read(ByteReader in) {
+            return switch (RunStatus.values()[in.intBetween(0, RunStatus.values().length - 1, "status")]) {
                 case PENDING -> PENDING;
                 case ABORTED -> ABORTED;
                 case FAILED -> failed(readFailure(in));
@@ -123,11 +123,11 @@ public record TransactionRecord(long begin, long startMillis, int restarts, KeyH
         return record;
     }
 
-    public Status status() {
+    public RunStatus status() {
         return outcome.status;
     }
 
-    public TransactionRecord with(Outcome other) {
+    public TransactionRecord with(RunOutcome other) {
         return new TransactionRecord(begin, startMillis, restarts, digest, other);
     }
 
@@ -171,6 +171,6 @@ public record TransactionRecord(long begin, long startMillis, int restarts, KeyH
                 in.between(0, Long.MAX_VALUE, "start time"),
                 in.intBetween(0, Integer.MAX_VALUE, "restarts"),
                 new KeyHash(in.fixed64(), in.fixed64()),
-                Outcome.read(in));
+                RunOutcome.read(in));
     }
 }

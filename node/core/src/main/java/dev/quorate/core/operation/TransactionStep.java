@@ -5,7 +5,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
-import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.RegisterState;
@@ -38,14 +38,14 @@ public sealed interface TransactionStep {
     record Lock(
             Intent.Run run,
             int timeoutMillis,
-            Condition condition,
+            KeyCondition condition,
             @Nullable KeyWrite write,
             boolean addsValue,
             boolean reads)
             implements TransactionStep {}
 
     /** Gives the record this outcome, if it is pending with that begin version. */
-    record Decide(long begin, TransactionRecord.Outcome outcome) implements TransactionStep {}
+    record Decide(long begin, TransactionRecord.RunOutcome outcome) implements TransactionStep {}
 
     /** Applies the intent of that run if it has this version, and drops it otherwise. */
     record Resolve(Intent.Run run, long version) implements TransactionStep {}
@@ -76,7 +76,7 @@ public sealed interface TransactionStep {
         }
 
         /** The plain write with the same effect, once the condition is known to hold. */
-        public WriteCommand command(Key key, Condition met) {
+        public WriteCommand command(Key key, KeyCondition met) {
             CausalContext seen = met.version() > 0 ? RegisterState.contextOf(met.version()) : null;
             Mutation mutation = increment.isPresent() ? new Mutation.Increment(increment.getAsLong()) : null;
             return new WriteCommand(

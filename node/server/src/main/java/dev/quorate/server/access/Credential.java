@@ -105,7 +105,7 @@ public final class Credential {
     public @Nullable Denial objectionTo(ClientTransaction transaction) {
         User known = user();
         for (int index = 0; index < transaction.actions().size(); index++) {
-            ClientTransaction.Action action = transaction.actions().get(index);
+            ClientTransaction.KeyAction action = transaction.actions().get(index);
             if (known == null || !Permissions.allow(known, action)) {
                 boolean writes = action.write() != null;
                 return denial(writes ? "write to" : "read", writes, action.bucket())

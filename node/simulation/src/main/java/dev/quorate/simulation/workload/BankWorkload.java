@@ -4,8 +4,8 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Decimal;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.ClientTransaction;
-import dev.quorate.core.operation.ClientTransaction.Action;
-import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.KeyAction;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
@@ -74,12 +74,12 @@ public record BankWorkload(List<Moment> steps) implements Workload<Moment> {
             });
         }
 
-        private Action adding(int account, long amount) {
+        private KeyAction adding(int account, long amount) {
             Bytes key = keyOf(account);
-            return new Action(
+            return new KeyAction(
                     BUCKET,
                     key,
-                    Condition.NONE,
+                    KeyCondition.NONE,
                     ClientTransaction.write(BUCKET, key, null, new Mutation.Increment(amount), null, null));
         }
 
@@ -90,7 +90,7 @@ public record BankWorkload(List<Moment> steps) implements Workload<Moment> {
         private void audit() {
             transactions.read(
                     IntStream.range(0, ACCOUNTS)
-                            .mapToObj(account -> new Action(BUCKET, keyOf(account), Condition.NONE, null))
+                            .mapToObj(account -> new KeyAction(BUCKET, keyOf(account), KeyCondition.NONE, null))
                             .toList(),
                     result -> {
                         if (result instanceof Result.Answered<TransactionAnswer> answered) {

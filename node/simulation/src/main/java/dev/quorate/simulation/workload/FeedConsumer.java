@@ -118,8 +118,8 @@ final class FeedConsumer {
         if (bucket.type() == BucketType.LINEARIZABLE
                 && cluster.ring().latest().allows(Feature.TRANSACTIONS)
                 && name.hashCode() % 2 == 0) {
-            var action =
-                    new ClientTransaction.Action(bucket.name(), write.key(), ClientTransaction.Condition.NONE, write);
+            var action = new ClientTransaction.KeyAction(
+                    bucket.name(), write.key(), ClientTransaction.KeyCondition.NONE, write);
             ClientTransaction transaction = new ClientTransaction(List.of(action), false, "", Bytes.EMPTY, 0);
             stage.calls()
                     .call(cluster, router -> router.transact(transaction, TIMEOUT), answer -> underThisCursor.add(key));

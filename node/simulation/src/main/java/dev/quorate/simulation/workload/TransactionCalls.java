@@ -41,12 +41,12 @@ final class TransactionCalls {
     }
 
     /** {@code then} gets the first final answer, or a failure once all attempts have ended. It says that nothing was written only if they all have. */
-    void write(List<ClientTransaction.Action> actions, Consumer<Result<TransactionAnswer>> then) {
+    void write(List<ClientTransaction.KeyAction> actions, Consumer<Result<TransactionAnswer>> then) {
         long startMillis = cluster.nowMillis(anyMachine());
         new Request(new ClientTransaction(actions, false, user, Decimal.text(++requests), startMillis), then).start();
     }
 
-    void read(List<ClientTransaction.Action> actions, Consumer<Result<TransactionAnswer>> then) {
+    void read(List<ClientTransaction.KeyAction> actions, Consumer<Result<TransactionAnswer>> then) {
         new Request(ClientTransaction.reading(actions), then).start();
     }
 

@@ -6,9 +6,9 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
-import dev.quorate.core.operation.ClientTransaction.Action;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
-import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.KeyAction;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
@@ -257,8 +257,8 @@ final class TransactionClients implements Workload.Clients {
 
         void readAtomically(List<Integer> keys, Consumer<List<ClientAnswer>> then) {
             TransactionCall call = beginRead(keys);
-            List<Action> items = keys.stream()
-                    .map(key -> new Action(bucketOf(key), Bytes.utf8(nameOf(key)), Condition.NONE, null))
+            List<KeyAction> items = keys.stream()
+                    .map(key -> new KeyAction(bucketOf(key), Bytes.utf8(nameOf(key)), KeyCondition.NONE, null))
                     .toList();
             transactions.read(items, result -> {
                 if (result instanceof Result.Answered<TransactionAnswer> answered) {
@@ -279,27 +279,27 @@ final class TransactionClients implements Workload.Clients {
         /** @param read empty unless the conditions are to name versions */
         private void transact(List<Integer> keys, List<ClientAnswer> read) {
             List<Access> accesses = new ArrayList<>();
-            List<Condition> conditions = new ArrayList<>();
+            List<KeyCondition> conditions = new ArrayList<>();
             for (int i = 0; i < keys.size(); i++) {
                 Change change = i == 0 ? random.pick(CHANGES.subList(1, CHANGES.size())) : random.pick(CHANGES);
                 if (!read.isEmpty() && (change == Change.NONE || random.chance(0.7))) {
-                    conditions.add(new Condition(read.get(i).version()));
+                    conditions.add(new KeyCondition(read.get(i).version()));
                     accesses.add(access(keys.get(i), valueIn(read.get(i).siblings()), change));
                 } else {
-                    Condition condition = change == Change.NONE || random.chance(0.15)
-                            ? random.pick(List.of(Condition.ABSENT, Condition.PRESENT))
-                            : Condition.NONE;
+                    KeyCondition condition = change == Change.NONE || random.chance(0.15)
+                            ? random.pick(List.of(KeyCondition.ABSENT, KeyCondition.PRESENT))
+                            : KeyCondition.NONE;
                     conditions.add(condition);
-                    long value = condition.equals(Condition.NONE)
+                    long value = condition.equals(KeyCondition.NONE)
                             ? TransactionCall.ANY
-                            : condition.equals(Condition.ABSENT) ? 0 : TransactionCall.PRESENT;
+                            : condition.equals(KeyCondition.ABSENT) ? 0 : TransactionCall.PRESENT;
                     accesses.add(access(keys.get(i), value, change));
                 }
             }
             TransactionCall call = history.begin(accesses, stage.world().now());
             transactions.write(
                     IntStream.range(0, keys.size())
-                            .mapToObj(i -> new Action(
+                            .mapToObj(i -> new KeyAction(
                                     bucketOf(keys.get(i)),
                                     Bytes.utf8(nameOf(keys.get(i))),
                                     conditions.get(i),

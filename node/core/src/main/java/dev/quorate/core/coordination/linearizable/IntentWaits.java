@@ -45,7 +45,7 @@ public final class IntentWaits {
     private final Metrics.Counter timeouts;
 
     // Only used for look-ups: its order is never visible.
-    private final Map<KeyHash, LockedKey> lockedKeys = new HashMap<>();
+    private final Map<KeyHash, AwaitedKey> lockedKeys = new HashMap<>();
     private Settler settler = (key, run, done) -> done.accept(false);
 
     IntentWaits(NodeContext node, Registers registers) {
@@ -68,7 +68,7 @@ public final class IntentWaits {
         new Request(operation, key, hash, node.clock().nanos() + timeout.toNanos(), done).start(timeout);
     }
 
-    private @Nullable LockedKey locked(KeyHash hash) {
+    private @Nullable AwaitedKey locked(KeyHash hash) {
         return lockedKeys.isEmpty() ? null : lockedKeys.get(hash);
     }
 
@@ -98,14 +98,14 @@ public final class IntentWaits {
 
         /** Null for a plain request. */
         Intent.@Nullable Run run() {
-            return operation instanceof RegisterOperation.TakeStep take
+            return operation instanceof RegisterOperation.ApplyStep take
                             && take.step() instanceof TransactionStep.Lock lock
                     ? lock.run()
                     : null;
         }
 
         void start(Duration timeout) {
-            LockedKey locked = locked(hash);
+            AwaitedKey locked = locked(hash);
             if (locked != null && operation.waitsFor(locked.intent)) {
                 locked.add(this);
             } else {
@@ -120,13 +120,13 @@ public final class IntentWaits {
                 return;
             }
             Intent intent = chosen.answer().state().intent();
-            LockedKey known = locked(hash);
+            AwaitedKey known = locked(hash);
             if (known != null && (intent == null || !intent.run().equals(known.intent.run()))) {
                 known.wake();
             }
             if (intent != null && operation.waitsFor(intent)) {
                 lockedKeys
-                        .computeIfAbsent(hash, none -> new LockedKey(key, hash, intent))
+                        .computeIfAbsent(hash, none -> new AwaitedKey(key, hash, intent))
                         .add(this);
             } else {
                 done.accept(result);
@@ -140,7 +140,7 @@ public final class IntentWaits {
     }
 
     /** A key that was last seen with an intent. Its timer outlives the requests, or calls with short deadlines would never free the key. */
-    private final class LockedKey {
+    private final class AwaitedKey {
         private final Key key;
         private final KeyHash hash;
         private final Intent intent;
@@ -148,7 +148,7 @@ public final class IntentWaits {
         private DeadlineWheel.Handle timer;
         private boolean settling;
 
-        LockedKey(Key key, KeyHash hash, Intent intent) {
+        AwaitedKey(Key key, KeyHash hash, Intent intent) {
             this.key = key;
             this.hash = hash;
             this.intent = intent.with(null);

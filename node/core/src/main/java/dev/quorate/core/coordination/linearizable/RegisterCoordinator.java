@@ -216,7 +216,7 @@ public final class RegisterCoordinator {
     public void stepHere(
             Key key, TransactionStep step, KeyHash hash, Duration timeout, Consumer<Result<StepAnswer>> done) {
         waits.submit(
-                new RegisterOperation.TakeStep(key, step),
+                new RegisterOperation.ApplyStep(key, step),
                 key,
                 hash,
                 timeout,
@@ -235,8 +235,8 @@ public final class RegisterCoordinator {
         }
         TransactionRecord record = TransactionRecord.in(chosen.state());
         if (record == null
-                || (record.status() != TransactionRecord.Status.PENDING
-                        && record.status() != TransactionRecord.Status.ABORTED
+                || (record.status() != TransactionRecord.RunStatus.PENDING
+                        && record.status() != TransactionRecord.RunStatus.ABORTED
                         && !record.isUnfinished())) {
             registers.forgetTerm(hash);
         }

@@ -9,8 +9,8 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientTransaction;
-import dev.quorate.core.operation.ClientTransaction.Action;
-import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.KeyAction;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.TransactionStep;
@@ -40,7 +40,7 @@ final class ActionChecks {
         // Only used for look-ups: its order is never visible.
         Map<Key, Integer> indexes = new HashMap<>();
         int replicas = 0;
-        for (Action action : request.actions()) {
+        for (KeyAction action : request.actions()) {
             int index = actions.size();
             try {
                 Bucket bucket = gate.bucket(action.bucket());
@@ -78,11 +78,11 @@ final class ActionChecks {
         ClientGate.checkRequestId(request.requestId());
     }
 
-    private CheckedAction check(Bucket bucket, Action action, boolean reads) throws RefusedException {
+    private CheckedAction check(Bucket bucket, KeyAction action, boolean reads) throws RefusedException {
         TypeChecks.checkTransaction(bucket);
         Key key = gate.key(bucket, action.key());
         ClientWrite write = action.write();
-        if (write == null && !reads && action.condition().equals(Condition.NONE)) {
+        if (write == null && !reads && action.condition().equals(KeyCondition.NONE)) {
             throw ClientGate.invalid(
                     "condition",
                     "the action neither changes its key nor has a condition. Nothing was written: give it one of them");

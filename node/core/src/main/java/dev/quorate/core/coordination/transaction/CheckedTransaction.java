@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CheckedTransaction(List<CheckedAction> actions, boolean reads, Key record, KeyHash digest, long startMillis) {
     /** @param write null if the key is only checked or read */
-    record CheckedAction(Key key, ClientTransaction.Condition condition, TransactionStep.@Nullable KeyWrite write) {}
+    record CheckedAction(Key key, ClientTransaction.KeyCondition condition, TransactionStep.@Nullable KeyWrite write) {}
 
     /** A full disk takes deletes, checks and reads. */
     boolean addsValue() {

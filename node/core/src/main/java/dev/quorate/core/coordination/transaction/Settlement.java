@@ -4,7 +4,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionRecord;
 import dev.quorate.core.operation.TransactionRecord.LockedKey;
-import dev.quorate.core.operation.TransactionRecord.Outcome;
+import dev.quorate.core.operation.TransactionRecord.RunOutcome;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Finish;
 import dev.quorate.core.operation.TransactionStep.Recorded;
@@ -53,7 +53,7 @@ final class Settlement {
 
     /** @param then receives what the record holds afterwards; null if it is absent */
     private void abort(Intent.Run run, Consumer<Boolean> ifUnanswered, Consumer<@Nullable TransactionRecord> then) {
-        steps.release(run.record(), new Decide(run.begin(), Outcome.ABORTED), result -> {
+        steps.release(run.record(), new Decide(run.begin(), RunOutcome.ABORTED), result -> {
             if (result instanceof Result.Answered<StepAnswer> answered) {
                 then.accept(((Recorded) answered.answer()).record());
             } else {

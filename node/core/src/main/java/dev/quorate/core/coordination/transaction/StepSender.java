@@ -59,7 +59,7 @@ final class StepSender {
             BooleanSupplier wanted,
             Consumer<Result<StepAnswer>> done) {
         open++;
-        new Sending(key, step, deadlineNanos, wanted, done).send();
+        new OpenStep(key, step, deadlineNanos, wanted, done).send();
     }
 
     /** For the steps that end a transaction, which go on after its client has left. */
@@ -69,7 +69,7 @@ final class StepSender {
         send(key, step, deadlineNanos, () -> open <= MAX_OPEN, done);
     }
 
-    private final class Sending {
+    private final class OpenStep {
         private final Key key;
         private final TransactionStep step;
         private final long deadlineNanos;
@@ -78,7 +78,7 @@ final class StepSender {
         private long patienceNanos = local.config().defaultTimeout().toNanos();
         private long pauseNanos = MIN_PAUSE_NANOS;
 
-        Sending(
+        OpenStep(
                 Key key,
                 TransactionStep step,
                 long deadlineNanos,

@@ -13,8 +13,8 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionRecord;
 import dev.quorate.core.operation.TransactionRecord.LockedKey;
-import dev.quorate.core.operation.TransactionRecord.Outcome;
-import dev.quorate.core.operation.TransactionRecord.Status;
+import dev.quorate.core.operation.TransactionRecord.RunOutcome;
+import dev.quorate.core.operation.TransactionRecord.RunStatus;
 import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Lock;
@@ -119,7 +119,7 @@ final class TransactionAttempt {
                             "request_id",
                             "it was used for a transaction with other actions. Nothing was written: give each transaction an id of its own")
                     .failure());
-        } else if (record.status() != Status.PENDING) {
+        } else if (record.status() != RunStatus.PENDING) {
             follow(record);
         } else if (answered) {
             phase = Phase.DONE;
@@ -130,9 +130,9 @@ final class TransactionAttempt {
         }
     }
 
-    private void decide(Locks own, Outcome outcome) {
+    private void decide(Locks own, RunOutcome outcome) {
         expect(Phase.LOCKING);
-        phase = outcome.status() == Status.COMMITTED ? Phase.COMMITTING : Phase.GIVING_UP;
+        phase = outcome.status() == RunStatus.COMMITTED ? Phase.COMMITTING : Phase.GIVING_UP;
         coordinator.steps.release(
                 transaction.record(), new Decide(own.run.begin(), outcome), result -> decided(own, result));
     }
@@ -146,7 +146,7 @@ final class TransactionAttempt {
         }
         TransactionRecord record = recordIn(result);
         boolean gone = record == null || !record.digest().equals(transaction.digest());
-        if (record == null || record.status() != Status.COMMITTED || record.begin() != own.run.begin()) {
+        if (record == null || record.status() != RunStatus.COMMITTED || record.begin() != own.run.begin()) {
             own.drop();
         }
         if (gone && phase == Phase.COMMITTING && !transaction.reads()) {
@@ -311,12 +311,12 @@ final class TransactionAttempt {
             }
             if (failure != null) {
                 lastObstacle = failure.with(ClientTransaction.ACTION, index);
-                decide(this, isRefusal(failure) ? Outcome.failed(lastObstacle) : Outcome.ABORTED);
+                decide(this, isRefusal(failure) ? RunOutcome.failed(lastObstacle) : RunOutcome.ABORTED);
             } else if (answered) {
                 // The client has been told that this attempt writes nothing.
-                decide(this, Outcome.ABORTED);
+                decide(this, RunOutcome.ABORTED);
             } else if (keys.size() == transaction.actions().size()) {
-                decide(this, Outcome.committed(List.copyOf(keys.values()), List.copyOf(results.values())));
+                decide(this, RunOutcome.committed(List.copyOf(keys.values()), List.copyOf(results.values())));
             }
         }
 

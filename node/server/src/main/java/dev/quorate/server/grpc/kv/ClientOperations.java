@@ -290,7 +290,7 @@ public final class ClientOperations {
             return;
         }
         // The first key stands for the transaction in the log of slow requests, and is noted with that.
-        List<ClientTransaction.Action> actions = transaction.actions();
+        List<ClientTransaction.KeyAction> actions = transaction.actions();
         actions.stream()
                 .skip(1)
                 .limit(ClientTransaction.MAX_ACTIONS)

@@ -3,9 +3,9 @@ package dev.quorate.server.grpc.kv;
 import com.google.protobuf.Timestamp;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientTransaction;
-import dev.quorate.core.operation.ClientTransaction.Action;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
-import dev.quorate.core.operation.ClientTransaction.Condition;
+import dev.quorate.core.operation.ClientTransaction.KeyAction;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
@@ -34,7 +34,7 @@ final class TransactionCodec {
             return Result.failed(Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
                     .with("cause", "gRPC has repeated a transaction that has no request_id"));
         }
-        List<Action> actions = new ArrayList<>();
+        List<KeyAction> actions = new ArrayList<>();
         for (TransactWriteRequest.Action action : request.getActionsList()) {
             Failure flaw = flawOf(action);
             if (flaw != null) {
@@ -42,7 +42,7 @@ final class TransactionCodec {
             }
             String bucket = KvCodec.bucketName(action.getBucket());
             Bytes key = ProtoValues.copyOf(action.getKey());
-            actions.add(new Action(bucket, key, conditionOf(action), writeOf(action, bucket, key)));
+            actions.add(new KeyAction(bucket, key, conditionOf(action), writeOf(action, bucket, key)));
         }
         // The time 0 would stand for none.
         long startMillis = request.hasStartTime() ? Math.max(1, millisOf(request.getStartTime())) : 0;
@@ -52,8 +52,11 @@ final class TransactionCodec {
 
     static Result<ClientTransaction> get(TransactGetRequest request) {
         return Result.of(ClientTransaction.reading(request.getItemsList().stream()
-                .map(item -> new Action(
-                        KvCodec.bucketName(item.getBucket()), ProtoValues.copyOf(item.getKey()), Condition.NONE, null))
+                .map(item -> new KeyAction(
+                        KvCodec.bucketName(item.getBucket()),
+                        ProtoValues.copyOf(item.getKey()),
+                        KeyCondition.NONE,
+                        null))
                 .toList()));
     }
 
@@ -72,12 +75,12 @@ final class TransactionCodec {
                 : null;
     }
 
-    private static Condition conditionOf(TransactWriteRequest.Action action) {
+    private static KeyCondition conditionOf(TransactWriteRequest.Action action) {
         return switch (action.getConditionCase()) {
             // No key has a version beyond the signed range.
-            case IF_VERSION -> new Condition(action.getIfVersion() < 0 ? Long.MAX_VALUE : action.getIfVersion());
-            case IF_PRESENT -> Condition.PRESENT;
-            case CONDITION_NOT_SET -> Condition.NONE;
+            case IF_VERSION -> new KeyCondition(action.getIfVersion() < 0 ? Long.MAX_VALUE : action.getIfVersion());
+            case IF_PRESENT -> KeyCondition.PRESENT;
+            case CONDITION_NOT_SET -> KeyCondition.NONE;
         };
     }
 
