@@ -5,6 +5,7 @@ import { decodeItems, encodeItems, encodePut, oldestFirst, resolveValue } from '
 import { DELETE, type Deletion } from './deletion.js';
 import { LEASE, MEMBERS } from './demands.js';
 import { QuorateError } from './errors.js';
+import type { Item } from './item.js';
 import { encodeKey, type Key, type SortKey } from './key.js';
 import type { Lease, LeaseOptions } from './lease.js';
 import { acquire } from './operations/acquire.js';
@@ -34,7 +35,6 @@ import type { IncrementResult, WriteResult } from './results.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
 import { Store } from './store.js';
-import type { Item } from './transaction.js';
 import { Versioned } from './versioned.js';
 import type { WatchPage } from './watch.js';
 

@@ -3,6 +3,7 @@ import type { AnyCodec } from './codecs.js';
 import { encodeItems, encodePut } from './coding.js';
 import type { Deletion } from './deletion.js';
 import { invalidRequest } from './errors.js';
+import type { Item } from './item.js';
 import type { Key, SortKey } from './key.js';
 import { deleteRange, type NewScope } from './operations/delete-range.js';
 import { MAX_PAGE_SIZE, Query } from './operations/query.js';
@@ -19,7 +20,6 @@ import {
 import { encodeBound, encodeName, encodeSortKey, encodeText, PartitionKeys } from './partition-keys.js';
 import type { WriteResult } from './results.js';
 import type { Store } from './store.js';
-import type { Item } from './transaction.js';
 import { type PartitionEntry, type Versioned, withSortKey } from './versioned.js';
 
 const DEFAULT_PAGE_LIMIT = 100;

@@ -3,11 +3,11 @@ import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { checkNames, flag, int64, MAX_TIMEOUT_MILLIS, millis } from './arguments.js';
 import type { Bucket } from './bucket.js';
-import type { AnyCodec } from './codecs.js';
 import { encodePut } from './coding.js';
 import { invalidRequest } from './errors.js';
 import { lifetime } from './expiry.js';
 import type { TransactWriteRequest_Action } from './generated/quorate/kv/v1/kv_service.js';
+import type { Item } from './item.js';
 import { encodeKey, type Key, type SortKey } from './key.js';
 import { MAX_TTL_MILLIS, type Options } from './options.js';
 import type { Partition } from './partition.js';
@@ -64,20 +64,6 @@ export type ItemPair = readonly [Keys<any>, Key | SortKey];
 export type ItemValues<I extends readonly ItemPair[]> = {
   -readonly [N in keyof I]: I[N][0] extends Keys<infer T> ? Versioned<T> : never;
 };
-
-/**
- * A key of a bucket or of a partition.
- *
- * @internal
- */
-export interface Item<T> {
-  readonly bucket: string;
-  readonly codec: AnyCodec<T>;
-  /** The key or the sort key, as errors show it. */
-  readonly shown: string;
-  /** Returns the whole key. */
-  locate(options: Options): Promise<Buffer>;
-}
 
 type Fields = Omit<TransactWriteRequest_Action, 'bucket' | 'key'>;
 type Place = Pick<Item<unknown>, 'bucket' | 'locate'>;

@@ -86,24 +86,24 @@ class _Actions:
         item = _item_of(bucket, key)
         if isinstance(item.codec, Merged):
             raise self._invalid("a transaction cannot write a set, map or counter that clients merge")
-        return self._add(item, pb.TransactWriteRequest.Action(put=encode(item.codec, item.key, value)), condition, ttl)
+        return self._add(item, _action(put=encode(item.codec, item.key, value)), condition, ttl)
 
     def delete(self, bucket: Keys[Any], key: Key | SortKey, **condition: Unpack[Condition]) -> Self:
         """Removes a value. The result says whether there was one."""
-        return self._add(_item_of(bucket, key), pb.TransactWriteRequest.Action(delete=True), condition)
+        return self._add(_item_of(bucket, key), _action(delete=True), condition)
 
     def increment(
         self, bucket: Keys[Any], key: Key | SortKey, by: int = 1, *, ttl: float | None = None, **condition: Unpack[Condition]
     ) -> Self:
         """Adds to a number. An absent key counts as 0, and `ttl` applies only then."""
         check_amount(by)
-        return self._add(_item_of(bucket, key), pb.TransactWriteRequest.Action(increment=by), condition, ttl)
+        return self._add(_item_of(bucket, key), _action(increment=by), condition, ttl)
 
     def check(self, bucket: Keys[Any], key: Key | SortKey, **condition: Unpack[Condition]) -> Self:
         """Adds a condition on a key that the transaction does not change."""
-        return self._add(_item_of(bucket, key), pb.TransactWriteRequest.Action(), condition)
+        return self._add(_item_of(bucket, key), _action(), condition)
 
-    def _add(self, item: Item[Any], action: pb.TransactWriteRequest.Action, condition: Condition, ttl: float | None = None) -> Self:
+    def _add(self, item: Item[Any], action: "pb.TransactWriteRequest.Action", condition: Condition, ttl: float | None = None) -> Self:
         _set_condition(action, condition)
         if ttl is not None:
             check_seconds("ttl", ttl)
@@ -183,13 +183,18 @@ async def _locate(sessions: Sessions, items: Sequence[Item[Any]], timeout_second
     return Target(items[0].bucket, keys[0], deadline, options), keys
 
 
+def _action(**fields: Any) -> "pb.TransactWriteRequest.Action":
+    """Without protobuf's native code, a nested type is no attribute of its message."""
+    return pb.TransactWriteRequest().actions.add(**fields)
+
+
 def _item_of(bucket: Keys[T], key: Key | SortKey) -> Item[T]:
     if not hasattr(bucket, "_item"):
         raise TypeError(f"a transaction takes what client.bucket(...) or bucket.partition(...) has returned, not {bucket!r}")
     return bucket._item(key)  # noqa: SLF001
 
 
-def _set_condition(action: pb.TransactWriteRequest.Action, condition: Condition) -> None:
+def _set_condition(action: "pb.TransactWriteRequest.Action", condition: Condition) -> None:
     """Refuses None, which would silently make the action unconditional."""
     for name, value in condition.items():
         if name not in Condition.__optional_keys__:

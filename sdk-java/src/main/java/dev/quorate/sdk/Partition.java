@@ -64,7 +64,8 @@ public final class Partition<T> {
     }
 
     public Item<T> item(SortKey sortKey) {
-        return bucket.item(keys.knownOrAwaited().key(requireNonNull(sortKey, "sortKey")));
+        requireNonNull(sortKey, "sortKey");
+        return bucket.item(keys.knownOrAwaited().key(sortKey));
     }
 
     // ---- One sort key ----
