@@ -96,7 +96,7 @@ final class SnapshotTaking {
             if (holdLapsed) {
                 throw new CommandFailure(
                         ExitCode.UNAVAILABLE,
-                        "the nodes did not cut their parts within " + Quantities.duration(MAX_HOLD.toMillis())
+                        "the nodes did not cut their parts within " + Quantities.duration(hold.toMillis())
                                 + ", for which transactions wait; no snapshot was taken",
                         "look for a slow disk with 'kvctl cluster status', and run the command again");
             }
@@ -155,10 +155,12 @@ final class SnapshotTaking {
             }
         }
         try {
+            if (holdLapsed) {
+                hold = Collections.min(List.of(hold.multipliedBy(2), MAX_HOLD));
+            }
             holdLapsed =
                     !attempt.take(owners, order.forUpload(), cluster.getLevel() >= Levels.TRANSACTIONS ? hold : null);
             if (holdLapsed) {
-                hold = Collections.min(List.of(hold.multipliedBy(2), MAX_HOLD));
                 return null;
             }
             leaveOutLaggards(attempt);
