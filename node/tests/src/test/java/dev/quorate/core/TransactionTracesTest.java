@@ -76,6 +76,12 @@ class TransactionTracesTest {
         M6_THE_TIMEOUT_NEVER_GROWS(TransactionTracesTest::aPollingReaderLetsASlowTransactionCommit),
         M6_LOCKS_STAY_QUEUED(TransactionTracesTest::theLocksOfADeadNodeCostOneTimeout),
         M6_NO_WOUNDS(TransactionTracesTest::anOlderTransactionDoesNotWaitForAYoungerOne),
+        M6_LATE_LOCKS_KEEP_THEIR_TURNS(TransactionTracesTest::overloadedKeysGoOnCommitting),
+        M6_ATTEMPTS_BECOME_LATE_ONE_BY_ONE(TransactionTracesTest::overloadedKeysGoOnCommitting),
+        M6_WAITING_LOCKS_GO_TO_RIVALS(TransactionTracesTest::overloadedKeysGoOnCommitting),
+        M6_LATE_LOCKS_NEVER_WAIT(TransactionTracesTest::aBurstThatFitsIntoItsTimeoutCommitsWhole),
+        M6_EACH_TURN_WAKES_ALL_LOCKS(TransactionTracesTest::aBurstThatFitsIntoItsTimeoutCommitsWhole),
+        M6_A_FAILED_LOCK_KEEPS_ITS_TURN(TransactionTracesTest::aLockWhoseConditionFailsLeavesTheKeyToTheOthers),
         M7_AN_UNFINISHED_COMMIT_EXPIRES(TransactionTracesTest::aCommitOutlivesTheUsualLifeOfItsRecord),
         M7_NO_SWEEP(TransactionTracesTest::theSweepEndsWhatADeadCoordinatorHasLeft),
         M8_A_REFUSAL_SKIPS_THE_RECORD(TransactionTracesTest::aConditionThatTheOwnCommitHasBrokenIsNoFailure),
@@ -323,6 +329,33 @@ class TransactionTracesTest {
         world.nodes.pass(SHORT);
         answerOf(again);
         assertThat(older).isNotDone();
+    }
+
+    /** A turn takes about 11 ms, so the keys can serve some 200 of these 2,000. */
+    @Test
+    void overloadedKeysGoOnCommitting() {
+        assertThat(world.commitsOfTransfers(1, 2_000, Duration.ofMillis(400))).isGreaterThan(150);
+    }
+
+    @Test
+    void aBurstThatFitsIntoItsTimeoutCommitsWhole() {
+        assertThat(world.commitsOfTransfers(75, 1, Duration.ofSeconds(1))).isEqualTo(75);
+        // A lock joins the queue again when its step is repeated, but not at each turn.
+        assertThat(world.nodes.node(A).count("transaction_waits_total")).isLessThan(2 * 75 * 10);
+    }
+
+    @Test
+    void aLockWhoseConditionFailsLeavesTheKeyToTheOthers() {
+        world.park(D, Resolve.class);
+        world.start(D, "first", put("z", "1"));
+        var claim = world.send(E, "claim", ConsensusWorld.TIMEOUT, onlyIf(KeyCondition.ABSENT, put("z", "2")));
+        world.nodes.pass(Duration.ofMillis(5));
+        var later = world.send(E, "later", ConsensusWorld.TIMEOUT, increment("z", 2));
+        world.nodes.pass(Duration.ofMillis(5));
+        world.nodes.deliverParked();
+        world.nodes.pass(SHORT);
+        assertThat(failureOf(claim).kind()).isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+        assertThat(answerOf(later).results().get(0).number()).hasValue(3);
     }
 
     @Test

@@ -21,6 +21,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.Feature;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,21 @@ final class TransactionWorld {
                         .toCompletableFuture()))
                 .stream()
                 .anyMatch(owner -> owner.intent() != null);
+    }
+
+    /** Begins so many transfers in each of so many milliseconds, while a message takes about one. Returns how many of them commit within their timeout. */
+    long commitsOfTransfers(int perMilli, int millis, Duration timeout) {
+        nodes.messagesTake(Duration.ofNanos(100_000), Duration.ofMillis(2));
+        List<CompletableFuture<Result<TransactionAnswer>>> calls = new ArrayList<>();
+        for (int now = 0; now < millis + timeout.toMillis(); now++) {
+            while (now < millis && calls.size() < (now + 1) * perMilli) {
+                calls.add(send(ConsensusWorld.D + now % 2, "transfer " + calls.size(), timeout, TRANSFER));
+            }
+            nodes.pass(Duration.ofMillis(1));
+        }
+        return calls.stream()
+                .filter(call -> call.getNow(null) instanceof Result.Answered)
+                .count();
     }
 
     /** Running the result delivers those steps of the node, and lets later ones pass. */

@@ -117,6 +117,7 @@ public final class StepCodec {
     private static void write(ByteWriter out, Lock lock) {
         write(out, lock.run());
         out.varint(lock.timeoutMillis());
+        out.varint(lock.lateMillis());
         out.varint(lock.condition().version());
         KeyWrite write = lock.write();
         write(out, write != null);
@@ -137,6 +138,7 @@ public final class StepCodec {
         return new Lock(
                 run(in),
                 in.intBetween(1, Integer.MAX_VALUE, "lock timeout"),
+                number(in),
                 new KeyCondition(in.varint()),
                 flag(in) ? keyWrite(in) : null,
                 flag(in),

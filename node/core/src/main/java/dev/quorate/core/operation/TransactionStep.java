@@ -31,6 +31,7 @@ public sealed interface TransactionStep {
     /**
      * Checks the condition, and stores an intent.
      *
+     * @param lateMillis from this Unix time on, the lock leaves its turn to those that have more of their time left (transactions.md M6)
      * @param write null if the key is only checked or read
      * @param addsValue whether any action of the transaction puts or increments
      * @param reads whether the answer has the value
@@ -38,6 +39,7 @@ public sealed interface TransactionStep {
     record Lock(
             Intent.Run run,
             int timeoutMillis,
+            long lateMillis,
             KeyCondition condition,
             @Nullable KeyWrite write,
             boolean addsValue,

@@ -114,7 +114,7 @@ public record BankWorkload(List<Moment> steps) implements Workload<Moment> {
         @Override
         public void probe() {
             long before = audits;
-            stage.await("an audit after healing", () -> audits > before, () -> transactions.ifIdle(this::audit));
+            stage.await("an audit after healing", () -> audits > before, this::audit);
         }
     }
 }

@@ -30,7 +30,6 @@ final class TransactionCalls {
     private final SimRandom random;
     private final String user;
     private long requests;
-    private int openRequests;
 
     TransactionCalls(Stage stage, String user) {
         this.stage = stage;
@@ -48,13 +47,6 @@ final class TransactionCalls {
 
     void read(List<ClientTransaction.KeyAction> actions, Consumer<Result<TransactionAnswer>> then) {
         new Request(ClientTransaction.reading(actions), then).start();
-    }
-
-    /** For a probe of availability. If its reads overlapped, they would themselves overload the keys of slow disks. */
-    void ifIdle(Runnable call) {
-        if (openRequests == 0) {
-            call.run();
-        }
     }
 
     private int anyMachine() {
@@ -76,7 +68,6 @@ final class TransactionCalls {
 
         void start() {
             stage.calls().countOperation();
-            openRequests++;
             attempt();
             if (attemptsLeft > 0 && random.chance(0.3)) {
                 stage.calls().later(random.betweenByMagnitude(MILLI / 10, 200 * MILLI), () -> {
@@ -144,7 +135,6 @@ final class TransactionCalls {
 
         private void conclude(Result<TransactionAnswer> result) {
             outcome = result;
-            openRequests--;
             stage.calls()
                     .met("transactions_"
                             + result.match(

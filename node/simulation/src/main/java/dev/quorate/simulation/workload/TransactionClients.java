@@ -112,8 +112,7 @@ final class TransactionClients implements Workload.Clients {
             stage.await(
                     "an atomic read after healing",
                     () -> set.readAtRest,
-                    () -> transactions.ifIdle(
-                            () -> set.readAtomically(set.allKeys(), values -> set.readAtRest = true)));
+                    () -> set.readAtomically(set.allKeys(), values -> set.readAtRest = true));
         }
         Duration clockDifference =
                 cluster.deployment().expires() ? Duration.ofMillis(2 * Deployment.SKEW_MILLIS) : Duration.ofDays(7);

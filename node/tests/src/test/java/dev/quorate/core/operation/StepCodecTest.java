@@ -37,9 +37,9 @@ class StepCodecTest {
         KeyWrite increment = new KeyWrite(Sibling.Content.VALUE, Bytes.EMPTY, OptionalLong.of(-5), 0, 0, 0, false);
         return Stream.of(
                 new TransactionStep.Begin(RUN.startMillis(), DIGEST, true),
-                new TransactionStep.Lock(RUN, 100, KeyCondition.NONE, null, false, true),
-                new TransactionStep.Lock(RUN, 200, KeyCondition.ABSENT, put, true, false),
-                new TransactionStep.Lock(RUN, 1000, KeyCondition.PRESENT, increment, true, false),
+                new TransactionStep.Lock(RUN, 100, 1_800_000_000_100L, KeyCondition.NONE, null, false, true),
+                new TransactionStep.Lock(RUN, 200, 1_800_000_000_200L, KeyCondition.ABSENT, put, true, false),
+                new TransactionStep.Lock(RUN, 1000, 1_800_000_000_1000L, KeyCondition.PRESENT, increment, true, false),
                 new TransactionStep.Decide(RUN.begin(), COMMITTED),
                 new TransactionStep.Decide(RUN.begin(), FAILED),
                 new TransactionStep.Decide(RUN.begin(), RunOutcome.ABORTED),

@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination.transaction;
 
 import dev.quorate.core.consensus.Registers;
+import dev.quorate.core.coordination.linearizable.IntentWaits;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.node.NodeContext;
@@ -46,7 +47,8 @@ final class StepSender {
     /** Whether another try soon would meet the same obstacle, so that the client should hear of it at once. */
     static boolean lasts(Failure failure) {
         return switch (failure.kind()) {
-            case QUORUM_NOT_MET, DEADLINE, OVERLOADED, NODE_STARTING, NODE_DRAINING, OUTCOME_UNKNOWN -> false;
+            case OVERLOADED -> IntentWaits.hasLostItsTurn(failure);
+            case QUORUM_NOT_MET, DEADLINE, NODE_STARTING, NODE_DRAINING, OUTCOME_UNKNOWN -> false;
             default -> true;
         };
     }

@@ -75,6 +75,7 @@ final class TransactionAttempt {
     private final NodeContext node;
     private final CheckedTransaction transaction;
     private final long deadlineNanos;
+    private final long lateMillis;
     private final Consumer<Result<TransactionAnswer>> done;
     private final DeadlineWheel.Handle timer;
 
@@ -93,8 +94,18 @@ final class TransactionAttempt {
         this.node = coordinator.local.node();
         this.transaction = transaction;
         this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        this.lateMillis = lateMillis(node.clock().wallMillis(), timeout.toMillis());
         this.done = done;
         this.timer = node.timers().after(timeout, () -> answer(Result.failed(unfinished())));
+    }
+
+    /**
+     * Between half and three quarters of the timeout. Attempts become late in groups, because the owners of two busy keys must choose the same next
+     * transaction. If they became late one by one, each owner would choose the one that the other has just refused.
+     */
+    private static long lateMillis(long nowMillis, long timeoutMillis) {
+        long stepMillis = Long.highestOneBit(Math.max(1, timeoutMillis / 4));
+        return Math.max(0, ((nowMillis + timeoutMillis / 2) / stepMillis + 1) * stepMillis);
     }
 
     /** The record is chosen before any lock is sent (transactions.md M1). */
@@ -281,7 +292,13 @@ final class TransactionAttempt {
                 int index = next;
                 CheckedAction action = transaction.actions().get(index);
                 Lock lock = new Lock(
-                        run, timeoutMillis, action.condition(), action.write(), addsValue, transaction.reads());
+                        run,
+                        timeoutMillis,
+                        lateMillis,
+                        action.condition(),
+                        action.write(),
+                        addsValue,
+                        transaction.reads());
                 coordinator.steps.send(
                         action.key(),
                         lock,
