@@ -75,6 +75,9 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     /** Of incomplete requests. */
     private long arrivedBytes;
 
+    /** Of these, the bytes of calls with one request. */
+    private long arrivedUnaryBytes;
+
     private long progress;
 
     /** By the number of their stream. */
@@ -220,8 +223,9 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     }
 
     /** A part of a request has arrived in this stream. */
-    void arrived(int stream, long bytes) {
+    void arrived(int stream, long bytes, boolean unary) {
         arrivedBytes += bytes;
+        arrivedUnaryBytes += unary ? bytes : 0;
         capacity.arrived(bytes);
         if (!arrivalWatchers.isEmpty()) {
             Runnable own = arrivalWatchers.get(stream);
@@ -230,8 +234,9 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     }
 
     /** A request of this size is complete, or cancelled. */
-    void completed(long bytes) {
+    void completed(long bytes, boolean unary) {
         arrivedBytes -= bytes;
+        arrivedUnaryBytes -= unary ? bytes : 0;
         capacity.arrived(-bytes);
         progress++;
     }
@@ -239,6 +244,14 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     /** Of incomplete requests. */
     public long arrivedBytes() {
         return arrivedBytes;
+    }
+
+    /**
+     * Whether unary calls are still on the line, or may wait in the client's gRPC for the limit of calls. A ping overtakes them, whereas it waits behind the
+     * messages of its own stream. A few open pages are no backlog, however low large answers have made that limit.
+     */
+    public boolean awaitsUnaryCalls() {
+        return arrivedUnaryBytes > 0 || hasOpenHalfOf(Math.max(FEW_CALLS, toldCalls));
     }
 
     /** Grows whenever a request of the client is complete, or an operation of it begins. It also does while the client reads a backlog of answers, behind which its requests wait. */
@@ -356,7 +369,11 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
 
     /** Half of the limit counts, since a client fills the places of answered calls a round trip later. */
     private boolean isCrowded() {
-        return http2 != null && 2L * http2.connection().numActiveStreams() >= toldCalls;
+        return hasOpenHalfOf(toldCalls);
+    }
+
+    private boolean hasOpenHalfOf(int limit) {
+        return http2 != null && 2L * http2.connection().numActiveStreams() >= limit;
     }
 
     /** gRPC sends GOAWAY, and closes the socket when all calls have ended, also those that were on their way. */

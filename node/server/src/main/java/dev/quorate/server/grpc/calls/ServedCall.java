@@ -196,7 +196,7 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         limit(receivedBytes);
         if (client != null && admission != null && !closed && !over) {
             arrivedBytes += bytes;
-            client.arrived(stream, bytes);
+            client.arrived(stream, bytes, !streams);
             admission.admits(Admission.Stage.PART, this, client);
         }
     }
@@ -221,7 +221,7 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** The service has the message, and counts it. */
     void complete() {
         if (client != null && arrivedBytes > 0) {
-            client.completed(arrivedBytes);
+            client.completed(arrivedBytes, !streams);
             arrivedBytes = 0;
         }
     }

@@ -413,7 +413,9 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
                 open--;
             }
             keep(-bytes);
-            message.backlog = queue.waitingBytes() > 0 || !outcomes.isEmpty();
+            message.backlog = queue.waitingBytes() > 0
+                    || !outcomes.isEmpty()
+                    || call.connection().awaitsUnaryCalls();
             sentAtNanos = context.clock().nanos();
             observer.onNext(message);
         }

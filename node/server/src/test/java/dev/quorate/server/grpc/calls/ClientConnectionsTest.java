@@ -66,6 +66,7 @@ class ClientConnectionsTest {
     private final AtomicReference<StreamObserver<GetResponse>> late = new AtomicReference<>();
     private final Map<ClientCall<?, ?>, AtomicReference<Status>> unread = new HashMap<>();
     private final AtomicLong kept = new AtomicLong();
+    private final AtomicReference<ClientConnection> keeper = new AtomicReference<>();
     private ClientConnections connections;
     private Server server;
 
@@ -208,6 +209,20 @@ class ClientConnectionsTest {
         assertThat(sendAway()).isOne();
     }
 
+    @Test
+    void unaryCallsAreABacklogFromHalfOfTheirLimitOn() throws Exception {
+        ManagedChannel crowded = channel();
+        for (int open = 1; open <= 512; open++) {
+            ask(crowded, KvServiceGrpc.getGetMethod(), UNANSWERED);
+            if (open >= 511) {
+                long expected = open;
+                await().until(() -> kept.get() == expected);
+                assertThat(loop.ask(Patience.LIMIT, keeper.get()::awaitsUnaryCalls))
+                        .isEqualTo(open == 512);
+            }
+        }
+    }
+
     /** The time for which clients may leave answers unread passes only here. */
     private void pass(Duration duration) throws Exception {
         loop.ask(Patience.LIMIT, () -> {
@@ -288,6 +303,7 @@ class ClientConnectionsTest {
             }
             if (request.equals(UNANSWERED)) {
                 CallContext.current().connection().began(false);
+                keeper.set(CallContext.current().connection());
                 kept.incrementAndGet();
             } else if (request.getKey().equals(LATE)) {
                 late.set(observer);

@@ -42,10 +42,16 @@ public final class TestCalls {
 
     /** A part of a request arrives in the call, or with {@code completes} its last part. */
     public static void arrives(CallContext call, int bytes, boolean completes) {
-        call.connection().arrived(0, bytes);
+        call.connection().arrived(0, bytes, false);
         if (completes) {
-            call.connection().completed(call.connection().arrivedBytes());
+            call.connection().completed(call.connection().arrivedBytes(), false);
         }
+    }
+
+    /** A part of a unary call arrives on the same connection. Running the result completes it. */
+    public static Runnable arrivesBeside(CallContext call, int bytes) {
+        call.connection().arrived(1, bytes, true);
+        return () -> call.connection().completed(bytes, true);
     }
 
     /** Takes the place of the check of rights, and makes every caller an admin. */

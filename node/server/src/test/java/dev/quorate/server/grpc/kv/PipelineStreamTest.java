@@ -92,6 +92,21 @@ class PipelineStreamTest {
     }
 
     @Test
+    void aTransactionThatIsStillOnTheLineIsABacklog() throws Exception {
+        Runnable ping = () -> stream.onNext(StreamClient.sent(PipelineRequest.getDefaultInstance()));
+        List<Runnable> rest = new CopyOnWriteArrayList<>();
+        onLoop(() -> rest.add(TestCalls.arrivesBeside(call, 16_000)));
+        onLoop(ping);
+        onLoop(rest.get(0));
+        onLoop(ping);
+
+        assertThat(client.messages)
+                .filteredOn(PipelineResponse::getPong)
+                .map(PipelineResponse::getBacklog)
+                .containsExactly(true, false);
+    }
+
+    @Test
     void aLongRequestGetsASignOfLifeEveryTenMillisecondsButAWholeOneNone() throws Exception {
         for (int part = 0; part < 7; part++) {
             onLoop(() -> {
