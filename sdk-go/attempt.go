@@ -111,8 +111,8 @@ func (a *attempt) isStranded(now time.Duration) bool {
 }
 
 // becomeOverdueAsRead is for an attempt that has just been sent. It leaves a second one half of a short timeout.
-func (a *attempt) becomeOverdueAsRead(roundTrip time.Duration) {
-	a.overdueAt.Store(a.sentAt.Load() + int64(min(patience, a.deadline.Sub(a.sentTime())/2)+roundTrip))
+func (a *attempt) becomeOverdueAsRead(onTheLine time.Duration) {
+	a.overdueAt.Store(a.sentAt.Load() + int64(min(patience, a.deadline.Sub(a.sentTime())/2)+onTheLine))
 }
 
 // isOverdue reports whether the attempt has taken too long at a node that answers pings at once. The event loop

@@ -289,7 +289,7 @@ func (f *fakeCluster) forget(resets bool) []*link {
 }
 
 func (f *fakeCluster) topology() *kvpb.Topology {
-	topology := &kvpb.Topology{ClusterId: fakeClusterID, Epoch: 1, Level: changesLevel, HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
+	topology := &kvpb.Topology{ClusterId: fakeClusterID, Epoch: 1, Level: transactionsLevel, HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
 	for _, m := range f.nodes {
 		topology.Nodes = append(topology.Nodes, &kvpb.Topology_Node{ClientAddress: m.address()})
 	}
@@ -381,8 +381,11 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 	if !m.wait(stream.Context(), 0) {
 		return nil
 	}
-	if method, _ := grpc.MethodFromServerStream(stream); method == topologyMethod {
+	switch method, _ := grpc.MethodFromServerStream(stream); method {
+	case topologyMethod:
 		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: m.cluster.topology()})
+	case transactWriteMethod:
+		return m.commit(stream)
 	}
 	// Virtual time would stand still while a goroutine waits for a mutex.
 	sending := make(chan struct{}, 1)
@@ -435,6 +438,23 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 			answer(b.distance+work, &kvpb.PipelineResponse{Outcomes: []*kvpb.PipelineResponse_Outcome{m.perform(b, operation)}})
 		}
 	}
+}
+
+// commit answers a transaction.
+func (m *member) commit(stream grpc.ServerStream) error {
+	request := &kvpb.TransactWriteRequest{}
+	if err := stream.RecvMsg(request); err != nil {
+		return err
+	}
+	m.cluster.mu.Lock()
+	m.cluster.arrivals = append(m.cluster.arrivals, arrival{m.number, request})
+	m.cluster.mu.Unlock()
+	b := m.behaves()
+	m.wait(stream.Context(), b.distance+b.work)
+	if b.refuses != nil {
+		return refusal(b.refuses(request))
+	}
+	return stream.SendMsg(&kvpb.TransactWriteResponse{Results: []*kvpb.TransactWriteResponse_Result{{}}})
 }
 
 // perform gives a put its own value as the context, and finds every key absent unless the node has a value.

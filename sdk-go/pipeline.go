@@ -164,11 +164,11 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 		p.invoke(p.lastID, a, queryMethod, &kvpb.QueryResponse{})
 		return true
 	case *kvpb.TransactWriteRequest:
-		a.becomeOverdueAsRead(roundTrip)
+		a.becomeOverdueAsRead(roundTrip + time.Duration(transfer)*time.Millisecond)
 		p.invoke(p.lastID, a, transactWriteMethod, &kvpb.TransactWriteResponse{})
 		return true
 	case *kvpb.TransactGetRequest:
-		a.becomeOverdueAsRead(roundTrip)
+		a.becomeOverdueAsRead(roundTrip + time.Duration(transfer)*time.Millisecond)
 		p.invoke(p.lastID, a, transactGetMethod, &kvpb.TransactGetResponse{})
 		return true
 	case *kvpb.ChangesRequest:
@@ -243,6 +243,17 @@ func (p *pipeline) settle(a *attempt, succeeded bool) {
 	}
 }
 
+// settleCall is like settle, for the end of a unary call. No message on the stream announces that.
+func (p *pipeline) settleCall(a *attempt, succeeded bool) {
+	p.limitMu.Lock()
+	p.limit.advance(p.node.client.now(), p.pulse.roundTrip())
+	p.limitMu.Unlock()
+	p.settle(a, succeeded)
+	if p.full.Load() {
+		signal(p.sendDue)
+	}
+}
+
 // askForRoom pings the node of a full stream, since a pong tells whether the calls that count are a backlog.
 func (p *pipeline) askForRoom() {
 	p.pulse.pingForRoom(p.node.client.now())
@@ -282,6 +293,7 @@ func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.M
 		ctx, cancel := context.WithDeadline(p.ctx, a.deadline)
 		defer cancel()
 		err := p.channel.Invoke(ctx, method, request, response)
+		p.settleCall(a, err == nil)
 
 		p.mu.Lock()
 		defer p.mu.Unlock()

@@ -61,11 +61,11 @@ func isCommit(request proto.Message) bool {
 	return ok
 }
 
-// isUnary reports whether the request needs a call of its own, because streams cannot carry it.
-func isUnary(request proto.Message) bool {
+// isUnlimited reports whether the request is for a page or for the ring. It may wait at its node for long, and so
+// does not count towards the limit of the stream.
+func isUnlimited(request proto.Message) bool {
 	switch request.(type) {
-	case *kvpb.ChangesRequest, *kvpb.ScanRequest, *kvpb.QueryRequest, *kvpb.GetTopologyRequest,
-		*kvpb.TransactWriteRequest, *kvpb.TransactGetRequest:
+	case *kvpb.ChangesRequest, *kvpb.ScanRequest, *kvpb.QueryRequest, *kvpb.GetTopologyRequest:
 		return true
 	}
 	return false

@@ -108,7 +108,7 @@ func (c *call) endOfPatience(from time.Time, extraMillis int64) time.Time {
 func (c *call) launch(n *node, request proto.Message) *attempt {
 	a := newAttempt(n, request, c.deadline, c.pinnedTo)
 	a.windows, a.departure, a.needsProof = c.windows, c.departure, c.needsProof()
-	a.halfTime, a.size, a.bypassesLimit = c.halfTime, c.size, c.ofLease || isUnary(request)
+	a.halfTime, a.size, a.bypassesLimit = c.halfTime, c.size, c.ofLease || isUnlimited(request)
 	a.began = c.began
 	n.send(a)
 	return a

@@ -1,7 +1,11 @@
-"""The arguments of transactions. The conformance suite has their calls."""
+"""The arguments and the attempts of transactions. The conformance suite has their calls at real nodes."""
 
+import asyncio
 import unittest
+from collections.abc import Awaitable
 from typing import Any
+
+from virtual_cluster import VirtualTestCase
 
 import quorate
 
@@ -36,3 +40,54 @@ class ArgumentsTest(unittest.TestCase):
         with self.assertRaises(quorate.QuorateError) as raised:
             self.client.transaction().delete(self.users, "16").put(self.users, "17", "Ann", ttl=0)
         self.assertEqual((raised.exception.reason, raised.exception.details), ("REQUEST_INVALID", {"action": "1"}))
+
+
+class AttemptsTest(VirtualTestCase):
+    def commit(self, value: str = "Ann") -> Awaitable[object]:
+        return self.client.transaction().put(self.names, "17", value).commit()
+
+    async def test_a_lost_answer_is_repeated_elsewhere_with_the_same_id_and_start(self) -> None:
+        for node in self.nodes:
+            node.time_millis = 1_800_000_000_000
+        await self.connected()
+        self.a.refuse = lambda _: "DEADLINE"
+        await self.commit()
+        first, second = self.a.requests + self.b.requests
+        self.assertTrue(first.request_id)
+        self.assertEqual(first.request_id, second.request_id)
+        for request in first, second:
+            self.assertAlmostEqual(request.start_time.seconds, 1_800_000_000, delta=3)
+
+    async def test_without_a_final_answer_the_outcome_is_unknown(self) -> None:
+        await self.connected()
+        self.a.refuse = lambda _: "DEADLINE"
+        self.b.refuse = self.c.refuse = lambda _: "STORAGE_FULL"
+        await self.assert_fails(self.commit(), "DEADLINE", unknown=True)
+
+    async def test_a_failed_condition_is_final_after_an_unknown_outcome(self) -> None:
+        await self.connected()
+        self.a.refuse = lambda _: "DEADLINE"
+        self.b.refuse = lambda _: "PRECONDITION_FAILED"
+        await self.assert_fails(self.commit(), "PRECONDITION_FAILED", unknown=False)
+
+    async def test_a_failed_condition_of_a_hedge_does_not_wait_for_a_frozen_node(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        self.b.refuse = lambda _: "PRECONDITION_FAILED"
+        self.assertLess(await self.seconds_of(self.assert_fails(self.commit(), "PRECONDITION_FAILED", unknown=False)), 0.1)
+
+    async def test_a_backlog_of_transactions_waits_in_the_client(self) -> None:
+        await self.connected()
+        self.a.backlog, self.a.work_seconds = True, 0.41
+        commits = asyncio.gather(*(self.commit() for _ in range(100)))
+        await asyncio.sleep(0.4)
+        self.assertEqual(self.counts(), [64, 0, 0])
+        self.assertLess(await self.seconds_of(commits), 0.45)
+
+    async def test_a_large_transaction_is_overdue_only_after_its_transfer(self) -> None:
+        await self.connected()
+        self.a.work_seconds = 1.2
+        await self.commit("v" * 1_000_000)
+        self.assertEqual(self.counts(), [1, 0, 0])
+        await self.commit()
+        self.assertEqual(self.counts(), [2, 1, 0])

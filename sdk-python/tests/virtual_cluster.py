@@ -138,14 +138,21 @@ class VirtualConnection:
             work_seconds = self._node.work_seconds_of.get(request.key, self._node.work_seconds)
             self._at_node(transfer_seconds + work_seconds, functools.partial(self._answer, operation.id, kind, request))
 
-    async def unary(self, method: str, _: Metadata, __: bytes, timeout_seconds: float) -> bytes:
+    async def unary(self, method: str, _: Metadata, request: bytes, timeout_seconds: float) -> bytes:
         answered = asyncio.Event()
+        commit = pb.TransactWriteRequest.FromString(request) if method.endswith("TransactWrite") else None
+        if commit:
+            self._node.requests.append(commit)
         if not self._is_lost():
-            self._at_node(self._node.hop_seconds, answered.set)
+            self._at_node(self._node.hop_seconds + (self._node.work_seconds if commit else 0), answered.set)
         self._stream.ended.add_done_callback(lambda _: answered.set())
         await asyncio.wait_for(answered.wait(), timeout_seconds)
         if not self.accepts_calls:
             raise RpcError("closed")
+        if commit:
+            if reason := self._node.refuse(commit):
+                raise RpcError("refused by the test", refusal(reason).SerializeToString())
+            return pb.TransactWriteResponse(results=[{} for _ in commit.actions]).SerializeToString()
         if refusals := self._node.ring_refusals if "Topology" in method else self._node.page_refusals:
             raise RpcError("refused by the test", refusal(refusals.pop(0)).SerializeToString())
         if "Topology" in method:
@@ -223,7 +230,7 @@ class VirtualTestCase(unittest.TestCase):
             node = self.balanced.pop(0)
         if node is None:
             raise ConnectionRefusedError
-        topology = pb.Topology(cluster_id="virtual", epoch=1, level=7, hash_seed=HASH_SEED, log2_slots=4, row_width=len(self.nodes))
+        topology = pb.Topology(cluster_id="virtual", epoch=1, level=11, hash_seed=HASH_SEED, log2_slots=4, row_width=len(self.nodes))
         topology.owners.extend(list(range(len(self.nodes))) * 16)
         for member in self.nodes:
             topology.nodes.add(client_address=member.name)

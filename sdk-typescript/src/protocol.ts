@@ -58,9 +58,9 @@ export function isWrite(request: Request): request is WriteRequest | MutationReq
   return request.kind === 'put' || request.kind === 'delete' || isMutation(request);
 }
 
-/** Returns whether the request is a call of its own, beside the Pipeline stream. */
-export function isUnary(request: Request): boolean {
-  return request.kind !== 'get' && !isWrite(request);
+/** Returns whether the request is for a page or the ring. It may wait at its node for long, so no limit counts it. */
+export function isUnlimited(request: Request): boolean {
+  return request.kind !== 'get' && !isWrite(request) && !isTransaction(request);
 }
 
 export function isTransaction(request: Request): request is TransactionRequest {

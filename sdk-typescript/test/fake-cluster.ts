@@ -62,7 +62,7 @@ export function topologyOf(addresses: readonly string[]) {
   return {
     clusterId: 'fake',
     epoch: 1,
-    level: 7,
+    level: 11,
     hashSeed: Buffer.alloc(16),
     log2Slots: 4,
     rowWidth: addresses.length,

@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { ErrorInfo, RetryInfo } from '../src/generated/google/rpc/error_details.js';
+import { Status } from '../src/generated/google/rpc/status.js';
 import { Client, json, latest, type Settings } from '../src/index.js';
 import { serialize, toDuration } from '../src/protocol.js';
 
@@ -50,6 +51,11 @@ export interface Operation {
   updateSet?: { add?: Buffer[]; remove?: Buffer[]; options: Write['options'] };
 }
 
+export interface Commit {
+  requestId: Buffer;
+  startTime?: Time;
+}
+
 type Stream = grpc.ServerDuplexStream<{ operations?: Operation[] }, object>;
 
 /** Emits "batch" with the stream when operations arrive, "ping" before it answers one, and "closed" when a stream ends. */
@@ -68,6 +74,9 @@ export class FakeNode extends EventEmitter {
   /** Queries get these pages in turn, and then the status of an unknown method. */
   pages: { entries?: { key: Buffer; context?: Buffer; partial?: boolean }[]; resumeAfter?: Buffer }[] = [];
   readonly queries: { after?: Buffer; limit: number }[] = [];
+  readonly commits: Commit[] = [];
+  /** Every transaction fails for this reason. */
+  refusesCommits: string | undefined;
   /** A stream with this authorization header fails before its greeting. */
   refused: string | undefined;
   /** A stream with this authorization header gets no greeting. */
@@ -117,6 +126,11 @@ export class FakeNode extends EventEmitter {
         this.queries.push(request);
         const page = this.pages.shift();
         answer(page ? null : { code: grpc.status.UNIMPLEMENTED }, page);
+      },
+      transactWrite: ({ request }: { request: Commit }, answer: grpc.sendUnaryData<object>) => {
+        const failure = this.commit(request);
+        const send = () => answer(failure, { results: [{}] });
+        void this.gate.then(() => (this.withheld ? this.withheld.push(send) : send()));
       },
       changes: (_: unknown, answer: grpc.sendUnaryData<object>) =>
         answer(null, { cursor: Buffer.from('feed'), complete: true }),
@@ -185,6 +199,16 @@ export class FakeNode extends EventEmitter {
       void this.gate.then(() => this.send(stream, { outcomes }));
       this.emit('batch', stream);
     });
+  }
+
+  private commit(request: Commit): Partial<grpc.StatusObject> | null {
+    this.commits.push(request);
+    if (!this.refusesCommits) return null;
+    const value = serialize(ErrorInfo, { reason: this.refusesCommits, domain: '', metadata: {} });
+    const details = [{ typeUrl: 'type.googleapis.com/google.rpc.ErrorInfo', value }];
+    const metadata = new grpc.Metadata();
+    metadata.set('grpc-status-details-bin', serialize(Status, { code: grpc.status.UNKNOWN, message: '', details }));
+    return { code: grpc.status.UNKNOWN, metadata };
   }
 
   protected perform(operation: Operation, authorization: string): object {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { type ActionOptions, Client } from '../src/index.js';
+import { Transaction } from '../src/transaction.js';
+import { cluster, stoppedClock, until, watched } from './fake-cluster.js';
 
 void test('transactions: no condition gets lost', () => {
   const client = new Client([]);
@@ -22,4 +24,73 @@ void test('transactions: no condition gets lost', () => {
 void test('transactions: an empty request id is refused', async () => {
   const client = new Client([]);
   await assert.rejects(client.transaction().delete(client.bucket('users'), '17').commit({ requestId: '' }), TypeError);
+});
+
+async function committing(context: TestContext) {
+  const started = await cluster(context);
+  const { a, b, c, session, bucket } = started;
+  return {
+    ...started,
+    commit: (value = 'Ann') => new Transaction(session).put(bucket('names'), '17', value).commit(),
+    commits: () => [a, b, c].map(({ commits }) => commits.length),
+  };
+}
+
+void test('a lost answer is repeated elsewhere with the same id and start', async (context) => {
+  const { a, b, bucket, commit } = await committing(context);
+  a.times = b.times = { timeMillis: 1_800_000_000_000 };
+  await bucket('names').get('17');
+  a.refusesCommits = 'DEADLINE';
+  await commit();
+  const [first, second] = [...a.commits, ...b.commits];
+  assert.ok(first?.requestId.length && second?.requestId.equals(first.requestId));
+  for (const { startTime } of [first, second!]) assert.ok(Math.abs((startTime?.seconds ?? 0) - 1_800_000_000) < 600);
+});
+
+void test('without a final answer the outcome is unknown', async (context) => {
+  const { a, b, commit } = await committing(context);
+  a.refusesCommits = 'DEADLINE';
+  b.refusesCommits = 'STORAGE_FULL';
+  await assert.rejects(commit(), { reason: 'DEADLINE', outcomeUnknown: true });
+});
+
+void test('a failed condition is final after an unknown outcome', async (context) => {
+  const { a, b, commit } = await committing(context);
+  a.refusesCommits = 'DEADLINE';
+  b.refusesCommits = 'PRECONDITION_FAILED';
+  await assert.rejects(commit(), { reason: 'PRECONDITION_FAILED', outcomeUnknown: false });
+});
+
+void test('a failed condition of a hedge does not wait for a frozen node', async (context) => {
+  const { a, b, commit, pass } = await committing(context);
+  a.freeze();
+  b.refusesCommits = 'PRECONDITION_FAILED';
+  const { call } = watched(commit());
+  await pass(100);
+  await assert.rejects(call, { reason: 'PRECONDITION_FAILED', outcomeUnknown: false });
+});
+
+void test('a backlog of transactions waits in the client', async (context) => {
+  stoppedClock(context);
+  const { a, first, commit, commits, pass } = await committing(context);
+  a.backlog = true;
+  const answer = a.hold();
+  const calls = Promise.all(Array.from({ length: 100 }, () => commit()));
+  await until(() => a.commits.length >= 64);
+  await pass(110);
+  assert.deepEqual([commits(), first['unsentCount']], [[64, 0, 0], 36]);
+  answer();
+  await calls;
+});
+
+void test('a large transaction is overdue only after its transfer', async (context) => {
+  const { a, session, commit, pass } = await committing(context);
+  a.hold();
+  const call = commit('v'.repeat(1_000_000));
+  await until(() => a.commits.length === 1);
+  await pass(1400);
+  assert.equal(session.counters.retries, 0);
+  await pass(300);
+  assert.equal(session.counters.retries, 1);
+  await call;
 });

@@ -18,8 +18,8 @@ Operation = Literal[
 ]
 TRANSACTIONS = frozenset({"transact_write", "transact_get"})
 
-#: These are calls of their own. They may wait at their node for long, and so do not count towards the limit of its stream.
-UNARY_OPERATIONS = frozenset({"query", "scan", "changes", "topology", *TRANSACTIONS})
+#: These may wait at their node for long, and so do not count towards the limit of its stream.
+UNLIMITED_OPERATIONS = frozenset({"query", "scan", "changes", "topology"})
 
 
 @dataclass(slots=True, eq=False)

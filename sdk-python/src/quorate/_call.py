@@ -12,7 +12,7 @@ from typing import Generic, TypeVar
 from google.protobuf.message import Message
 
 from . import _messages as pb
-from ._attempt import UNARY_OPERATIONS, Attempt, Operation
+from ._attempt import UNLIMITED_OPERATIONS, Attempt, Operation
 from ._errors import QuorateError
 from ._keys import BucketKey, key_text
 from ._node import Node
@@ -119,7 +119,7 @@ class Call(Generic[Response]):
             attempt = Attempt(
                 self.operation, self.encoded, self.target.deadline, time.monotonic(), node.pulse, self._began, self._only_boot
             )
-            attempt.bypasses_limit = self.target.urgent or self.operation in UNARY_OPERATIONS
+            attempt.bypasses_limit = self.target.urgent or self.operation in UNLIMITED_OPERATIONS
             attempt.windows = windows
             attempt.cautious = unrepeatable
             if self._moved_free_at is not None:

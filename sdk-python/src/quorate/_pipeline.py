@@ -11,7 +11,7 @@ from google.protobuf.message import DecodeError, Message
 
 from . import _grpc as grpc
 from . import _messages as pb
-from ._attempt import Attempt, Operation
+from ._attempt import TRANSACTIONS, Attempt, Operation
 from ._batch import encode_operation
 from ._credentials import Credentials
 from ._errors import QuorateError, from_status, from_transport, from_unary_call
@@ -230,8 +230,10 @@ class Pipeline:
                 attempt.extra_millis = attempt.windows.extra_millis(delay_millis)
                 attempt.until = attempt.windows.until
                 attempt.overdue_at = now + PATIENCE_SECONDS + attempt.extra_millis / 1000
-            elif attempt.operation in ("get", "query", "transact_write", "transact_get"):
+            elif attempt.operation in ("get", "query"):
                 attempt.overdue_at = overdue_at  # A page of a scan or a watch takes long at a healthy node too.
+            elif attempt.operation in TRANSACTIONS:
+                attempt.overdue_at = overdue_at + transfer_millis(attempt.size, state.request_bytes, len(state.ring.members)) / 1000
                 if attempt.operation == "transact_write" and self._time_millis:
                     attempt.request += _start_time(self._node_millis(now) - int(1000 * (now - attempt.began)))
             if attempt.operation in _UNARY_METHODS:
@@ -332,9 +334,11 @@ class Pipeline:
 
     async def _call_unary(self, attempt: Attempt) -> None:
         method, response_type = _UNARY_METHODS[attempt.operation]
+        succeeded = False
         try:
             response = await self._connection.unary(method, self._metadata, attempt.request, attempt.deadline - time.monotonic())
             attempt.end(response_type.FromString(response))
+            succeeded = True
             self._heard()
         except TimeoutError:
             attempt.end(QuorateError("DEADLINE", f"{self._address} has not answered in time"))
@@ -344,6 +348,10 @@ class Pipeline:
             attempt.end(QuorateError("CONNECTION_LOST", "the client has stopped"))
             raise
         self._unary_calls -= 1
+        if attempt.number:
+            self._limit.advance(time.monotonic(), self.pulse.round_trip_seconds)
+            self._limit.answered(attempt.number, attempt.size, succeeded=succeeded)
+            self._events.on_change()
         self._close_if_retired()
 
     def _forget_unanswered(self) -> None:

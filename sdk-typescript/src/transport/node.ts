@@ -450,7 +450,7 @@ export class Node implements PipelineOwner, Ticking {
   }
 
   /** Sends one message with all that gathers in this turn of the event loop, or while gRPC writes the last message. */
-  private flushSoon(): void {
+  flushSoon(): void {
     const pipeline = this.writable;
     const greeting = pipeline?.greeting;
     if (!greeting || pipeline.writing || this.queue.length + this.express.length === 0) return;

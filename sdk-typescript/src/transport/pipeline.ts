@@ -48,6 +48,8 @@ export interface PipelineOwner {
   readonly address: string;
   /** Is called after each message from the node, with the epoch that it announces, or 0. */
   onMessage(pipeline: Pipeline, epoch: bigint): void;
+  /** Is called when a unary call has made room in the limit. */
+  flushSoon(): void;
   /** Is called when the stream ends, unless the owner has closed it. */
   onEnd(pipeline: Pipeline, cause: Error): void;
 }
@@ -156,8 +158,10 @@ export class Pipeline {
     for (const attempt of attempts) {
       const { request } = attempt;
       // A page of a scan or a watch takes long at a healthy node too.
-      if (request.kind === 'get' || request.kind === 'query' || isTransaction(request)) {
+      if (request.kind === 'get' || request.kind === 'query') {
         attempt.overdueAfterMillis = PATIENCE_MILLIS + roundTripMillis;
+      } else if (isTransaction(request)) {
+        attempt.overdueAfterMillis = PATIENCE_MILLIS + delayMillis;
       }
       if (request.kind === 'scan') {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
@@ -302,6 +306,11 @@ export class Pipeline {
       { deadline },
       (error, response) => {
         this.unaryCalls.delete(call);
+        if (attempt.limitNumber) {
+          this.limit.advance(performance.now(), this.lag.roundTripMillis);
+          this.limit.answered(attempt.limitNumber, attempt.bytes, !error);
+          this.owner.flushSoon();
+        }
         attempt.end(response ?? unaryError(this.owner.address, error!));
         if (!response || this.closed) return;
         this.heardMessage();

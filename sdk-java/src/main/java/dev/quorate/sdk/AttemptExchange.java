@@ -34,7 +34,7 @@ final class AttemptExchange extends Exchange {
 
     @Override
     protected MessageLite request() {
-        return call.request();
+        return call.request(this);
     }
 
     @Override

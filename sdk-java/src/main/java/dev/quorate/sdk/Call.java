@@ -140,7 +140,7 @@ abstract class Call<A> implements Runnable {
     abstract RequestKind kind();
 
     /** The message of an attempt that is leaving. */
-    protected abstract MessageLite request();
+    abstract MessageLite request(AttemptExchange leaving);
 
     /** Of the key and what is written. It never changes. */
     int requestBytes() {
@@ -194,21 +194,25 @@ abstract class Call<A> implements Runnable {
     }
 
     /** For a write that is about to leave. A bucket that the ring lacks may take windows, and nodes ignore them in one of another type. */
-    final void setWindow(dev.quorate.proto.kv.v1.WriteOptions.Builder options) {
+    final void setWindow(dev.quorate.proto.kv.v1.WriteOptions.Builder options, AttemptExchange leaving) {
         boolean takesWindows = placement == null || type() == BucketType.LATEST || type() == BucketType.SET;
-        AttemptExchange leaving = driver.mainExchange();
         NodeConnection connection = leaving.attempt.node().connection;
         long nodeMillis = takesWindows ? connection.nodeMillis(leaving) : 0;
         if (nodeMillis == 0) {
             options.clearWindow();
             return;
         }
-        long transferMillis = AttemptWindows.transferMillis(
+        AttemptWindows.Window window =
+                attempts.nextWindow(nodeMillis, connection.delayMillis() + transferMillis(leaving));
+        options.getWindowBuilder().setAfterMillis(window.afterMillis()).setUntilMillis(window.untilMillis());
+    }
+
+    /** How long the message of this attempt may take on a slow line. */
+    final long transferMillis(AttemptExchange leaving) {
+        return AttemptWindows.transferMillis(
                 leaving.messageBytes(),
                 engine.requestBytes(),
                 engine.cluster().nodes().count());
-        AttemptWindows.Window window = attempts.nextWindow(nodeMillis, connection.delayMillis() + transferMillis);
-        options.getWindowBuilder().setAfterMillis(window.afterMillis()).setUntilMillis(window.untilMillis());
     }
 
     /** As of the last {@link #locate}. */

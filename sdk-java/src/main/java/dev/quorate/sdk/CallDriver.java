@@ -7,7 +7,6 @@ import dev.quorate.sdk.attempts.Driver;
 import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.transport.NodeConnection;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Joins the {@link Attempts} of one call to the client's connections. It decides nothing. Confined to the client's loop. */
@@ -19,11 +18,6 @@ final class CallDriver implements Driver<Node> {
 
     CallDriver(Call<?> call) {
         this.call = call;
-    }
-
-    /** Of the newest attempt that is no hedge, of which there must be one. */
-    AttemptExchange mainExchange() {
-        return Objects.requireNonNull(main);
     }
 
     private AttemptExchange exchangeOf(Attempt<Node> attempt) {

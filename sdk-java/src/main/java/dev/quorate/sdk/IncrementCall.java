@@ -46,7 +46,7 @@ final class IncrementCall extends MutationCall<Increment> {
     }
 
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
         return IncrementRequest.newBuilder()
                 .setBucket(bucket)
                 .setKey(key)

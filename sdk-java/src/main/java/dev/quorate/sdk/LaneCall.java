@@ -25,7 +25,7 @@ final class LaneCall extends Call<WriteLanes.Lane> {
     }
 
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
         throw new IllegalStateException("waiting for a lane is not sent to a node");
     }
 }

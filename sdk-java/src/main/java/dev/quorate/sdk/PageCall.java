@@ -18,7 +18,7 @@ abstract class PageCall<R> extends Call<R> {
     }
 
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
         return request;
     }
 }

@@ -44,7 +44,7 @@ final class QueryCall extends Call<QueryResponse> {
     }
 
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
         return request;
     }
 

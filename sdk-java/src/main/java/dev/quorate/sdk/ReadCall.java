@@ -47,7 +47,7 @@ final class ReadCall<T> extends Call<Versioned<T>> {
     }
 
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
         return request;
     }
 

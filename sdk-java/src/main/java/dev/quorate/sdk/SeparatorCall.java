@@ -53,7 +53,7 @@ final class SeparatorCall extends Call<Byte> {
     }
 
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
         throw new IllegalStateException("the search for a separator has no request");
     }
 }

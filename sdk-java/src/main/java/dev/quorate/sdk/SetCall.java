@@ -93,9 +93,9 @@ final class SetCall<T> extends MutationCall<Report> {
     }
 
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
         var attempt = optionsOfAttempt();
-        setWindow(attempt);
+        setWindow(attempt, leaving);
         return items.toBuilder()
                 .setBucket(bucket)
                 .setKey(key)

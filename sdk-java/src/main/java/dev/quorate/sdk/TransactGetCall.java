@@ -37,7 +37,8 @@ final class TransactGetCall extends TransactionCall<ItemValues> {
     }
 
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
+        leaving.attempt.allowForTransfer(transferMillis(leaving));
         return request;
     }
 

@@ -41,8 +41,8 @@ final class TransactWriteCall extends TransactionCall<List<ActionResult>> {
 
     /** The start time keeps a node that resumes after a long pause from running the request again (transactions.md M9). */
     @Override
-    protected MessageLite request() {
-        AttemptExchange leaving = driver.mainExchange();
+    MessageLite request(AttemptExchange leaving) {
+        leaving.attempt.allowForTransfer(transferMillis(leaving));
         long nodeMillis = leaving.attempt.node().connection.nodeMillis(leaving);
         if (nodeMillis == 0) {
             return request;

@@ -251,7 +251,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     // start: only the first attempt of a write without a context may replace what the coordinator holds, and
     // this one must not.
     @Override
-    protected MessageLite request() {
+    MessageLite request(AttemptExchange leaving) {
         int possiblyApplied = attempts.othersInDoubt();
         boolean ifAbsent = requiresAbsence(possiblyApplied);
         ByteString context = ifAbsent ? ByteString.EMPTY : context();
@@ -263,7 +263,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
                 .setIfAbsent(ifAbsent)
                 .setCarried(explicitContext == null && (repeatsDelete || !context.isEmpty()))
                 .setAttempt((seenNothing ? 2 : 1) + possiblyApplied);
-        setWindow(wireOptions);
+        setWindow(wireOptions, leaving);
         if (encoded == null) {
             return DeleteRequest.newBuilder()
                     .setBucket(bucket)

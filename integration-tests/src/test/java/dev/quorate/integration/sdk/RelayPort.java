@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The port of a {@link Relay} for one node. */
@@ -68,6 +69,8 @@ final class RelayPort implements AutoCloseable {
 
     private final List<RelayStream> streams = new CopyOnWriteArrayList<>();
     private final List<PipelineRequest.Operation> withheld = new CopyOnWriteArrayList<>();
+
+    private final AtomicInteger openTransactions = new AtomicInteger();
 
     /** Completed when answers that are held may go on. */
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
@@ -121,6 +124,10 @@ final class RelayPort implements AutoCloseable {
 
     void greetedBy(String id) {
         nodeId = id;
+    }
+
+    boolean hasOpenTransactions() {
+        return openTransactions.get() > 0;
     }
 
     int share() {
@@ -323,11 +330,16 @@ final class RelayPort implements AutoCloseable {
         }
     }
 
-    /** Shows a call's metadata to the service. */
-    private static final class Routing implements ServerInterceptor {
+    /** Shows a call's metadata to the service, and counts the transactions from their first byte on. */
+    private final class Routing implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            if (call.getMethodDescriptor() == KvServiceGrpc.getTransactWriteMethod()) {
+                openTransactions.incrementAndGet();
+                // gRPC cancels the context at the end of every call.
+                Context.current().addListener(ended -> openTransactions.decrementAndGet(), Runnable::run);
+            }
             return Contexts.interceptCall(
                     Context.current().withValue(ROUTING_OF_CALL, headers.get(ROUTING)), call, headers, next);
         }

@@ -229,7 +229,9 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
     /** On a slow line, an unanswered operation counts as a backlog, so that a starved node causes no second attempt. */
     private synchronized void pong() {
         if (standing != null) {
-            send(repeated(standing).setPong(true).setBacklog(relay.hasLine() && !open.isEmpty()));
+            send(repeated(standing)
+                    .setPong(true)
+                    .setBacklog(relay.hasLine() && (!open.isEmpty() || port.hasOpenTransactions())));
         }
     }
 

@@ -347,7 +347,7 @@ final class SituationRun implements AutoCloseable {
         if (result.has("values") && result.get("values").isJsonObject()) {
             result.addProperty("size", result.getAsJsonObject("values").size());
         }
-        if (fields.has("watched") && op.endsWith("Many")) {
+        if (fields.has("watched") && !op.equals("connect")) {
             relay.seen().asMap().forEach(result::add);
             if (relay.hasLine() && step.has("many")) {
                 System.out.printf(

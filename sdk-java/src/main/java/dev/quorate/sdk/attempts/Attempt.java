@@ -1,5 +1,7 @@
 package dev.quorate.sdk.attempts;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * A call at one node. Only {@link Attempts} makes and changes it, and ignores news of one that is no longer open.
  *
@@ -14,6 +16,7 @@ public final class Attempt<N extends Target> {
     boolean open = true;
     boolean sent;
     long sentAtNanos;
+    long transferNanos;
 
     Attempt(N node, boolean isHedge, long startNanos) {
         this.node = node;
@@ -33,6 +36,11 @@ public final class Attempt<N extends Target> {
 
     public long startNanos() {
         return startNanos;
+    }
+
+    /** For a transaction that is leaving: it is overdue so much later. The window of a write covers that by itself. */
+    public void allowForTransfer(long millis) {
+        transferNanos = TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     boolean isUnanswered() {

@@ -347,7 +347,7 @@ public final class Attempts<N extends Target> {
         if (!close(attempt)) {
             return;
         }
-        if (driver.kind() == CallKind.TRANSACTION && RetryPolicy.isFinalForTransaction(failure)) {
+        if (driver.kind().isRefusedForGoodBy(failure)) {
             note(attempt, failure);
             history.dispelDoubt();
             finish();
@@ -699,9 +699,10 @@ public final class Attempts<N extends Target> {
     private @Nullable N secondOpinion(Attempt<N> attempt, long nowNanos) {
         long overdueNanos = attempt.sentAtNanos
                 + patienceNanos()
+                + attempt.transferNanos
                 + Math.max(attempt.node.roundTripNanos(), windows == null ? 0 : windows.waitNanos());
         // Any other node would forward a linearizable write to the same coordinator.
-        if ((driver.kind().isWrite() && driver.kind() != CallKind.TRANSACTION && driver.isLinearizable())
+        if ((driver.kind().writesOneKey() && driver.isLinearizable())
                 || !hedge.isAvailable()
                 || !allowances.has(Once.SECOND_OPINION)
                 || nowNanos - overdueNanos < 0

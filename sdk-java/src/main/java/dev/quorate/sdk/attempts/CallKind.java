@@ -36,6 +36,17 @@ public enum CallKind {
         return this != READ && this != LONG_READ;
     }
 
+    boolean writesOneKey() {
+        return isWrite() && this != TRANSACTION;
+    }
+
+    /** Whether the failure of one attempt holds for all: none has written or will write (transactions.md M8). */
+    boolean isRefusedForGoodBy(Failure failure) {
+        return this == TRANSACTION
+                && (failure.is("PRECONDITION_FAILED")
+                        || (failure.is("REQUEST_INVALID") && failure.details().containsKey("action")));
+    }
+
     /** Whether a second attempt can do no harm while the first is still open, whichever is applied first. */
     boolean mayBeHedged() {
         return !isWrite() || this == CONDITIONAL || this == LEASE || this == TRANSACTION;

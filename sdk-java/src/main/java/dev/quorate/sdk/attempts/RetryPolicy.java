@@ -81,12 +81,6 @@ public final class RetryPolicy {
         return failure.is("OUTCOME_UNKNOWN") && "true".equals(failure.details().get("only_earlier_attempts"));
     }
 
-    /** Whether a transaction's failure holds for all its attempts: none has written or will write (transactions.md M8). */
-    static boolean isFinalForTransaction(Failure failure) {
-        return failure.is("PRECONDITION_FAILED")
-                || (failure.is("REQUEST_INVALID") && failure.details().containsKey("action"));
-    }
-
     /** Whether a node has refused the client's credentials. All nodes have the same users, so no other one is asked. */
     static boolean isDenial(Failure failure) {
         String reason = failure.publishedReason();

@@ -139,7 +139,7 @@ final class Dispatcher {
             backedUp = hasUnsent();
         } else {
             for (Exchange next = outbox.peek(nowNanos); next != null; next = outbox.peek(nowNanos)) {
-                sendAsCall(next, nowNanos);
+                sendAsCall(next, succeeded -> {}, nowNanos);
             }
         }
     }
@@ -159,7 +159,7 @@ final class Dispatcher {
                 break;
             }
             if (exchange.kind().isUnary()) {
-                sendAsCall(exchange, nowNanos);
+                sendAsCall(exchange, countCall(exchange), nowNanos);
                 continue;
             }
             outbox.remove(exchange);
@@ -179,12 +179,29 @@ final class Dispatcher {
         }
     }
 
-    private void sendAsCall(Exchange exchange, long nowNanos) {
+    /** A transaction counts on the stream whose connection it shares. The result must learn of its end. */
+    private UnaryCall.End countCall(Exchange exchange) {
+        PipelineStream beside = connection.greetedStream();
+        if (beside == null || exchange.bypassesLimit()) {
+            return succeeded -> {};
+        }
+        int size = exchange.size();
+        long number = beside.counted.sent(size);
+        return succeeded -> {
+            limit.advance(loop.nanos(), connection.lag().roundTripNanos());
+            beside.counted.answered(number, size, succeeded);
+            if (hasUnsent()) {
+                scheduleFlush();
+            }
+        };
+    }
+
+    private void sendAsCall(Exchange exchange, UnaryCall.End end, long nowNanos) {
         outbox.remove(exchange);
         exchange.messageBytes = exchange.size();
         exchange.markSent(nowNanos, connection.boot());
         outstanding.callBegins();
-        new UnaryCall(connection, this, exchange).start(channel, nowNanos);
+        new UnaryCall(connection, this, exchange, end).start(channel, nowNanos);
     }
 
     /** An operation that was a unary call has come to its end. */

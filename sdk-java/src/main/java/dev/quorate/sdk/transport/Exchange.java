@@ -35,7 +35,11 @@ public abstract class Exchange {
 
         /** Pages and transactions are always calls of their own: the pipeline has no such operations. */
         public boolean isUnary() {
-            return this == QUERY || this == SCAN || this == CHANGES || this == TRANSACT_WRITE || this == TRANSACT_GET;
+            return isPage() || this == TRANSACT_WRITE || this == TRANSACT_GET;
+        }
+
+        boolean isPage() {
+            return this == QUERY || this == SCAN || this == CHANGES;
         }
     }
 
@@ -78,9 +82,9 @@ public abstract class Exchange {
     /** Whether it must not wait for other calls, as those of a lease. */
     protected abstract boolean isUrgent();
 
-    /** A page or a transaction may wait at its node for long, so it does not count either. */
+    /** A page may wait at its node for long, so it does not count either. */
     final boolean bypassesLimit() {
-        return isUrgent() || kind().isUnary();
+        return isUrgent() || kind().isPage();
     }
 
     /** Of the whole operation, on the loop's clock. */

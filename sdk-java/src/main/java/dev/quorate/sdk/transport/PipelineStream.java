@@ -53,7 +53,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     final StreamLag lag;
     private int share = OwnerOrder.FULL_SHARE;
 
-    private final SendLimit.Stream counted;
+    final SendLimit.Stream counted;
 
     /** By id. The node answers each operation by its deadline. */
     private final Map<Long, Abandoned> abandoned = new HashMap<>(0);

@@ -33,16 +33,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends one operation as a unary gRPC call: each page of a scan, a query or a feed, each transaction, and every operation if the client does not pipeline. */
 final class UnaryCall {
+    /** Learns of the end of the call, also if its exchange was forgotten. */
+    interface End {
+        void closed(boolean succeeded);
+    }
+
     private final NodeConnection connection;
     private final Dispatcher dispatcher;
     private final Exchange exchange;
+    private final End end;
     private final long boot;
 
     /** @param exchange marked as sent */
-    UnaryCall(NodeConnection connection, Dispatcher dispatcher, Exchange exchange) {
+    UnaryCall(NodeConnection connection, Dispatcher dispatcher, Exchange exchange, End end) {
         this.connection = connection;
         this.dispatcher = dispatcher;
         this.exchange = exchange;
+        this.end = end;
         this.boot = exchange.sentAtBoot;
     }
 
@@ -88,6 +95,7 @@ final class UnaryCall {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
+                        end.closed(status.isOk());
                         if (exchange.cancel == cancel) { // else forgotten, or already at its next attempt
                             ended(status, trailers, response);
                         }

@@ -110,4 +110,9 @@ final class ClientProbe {
         NodeConnection connection = read(() -> cluster.nodes().find(node.address()).connection);
         return (ConnectionSettings) field(connection, "settings");
     }
+
+    /** Of the newest attempt that is no hedge. */
+    static AttemptExchange mainExchange(Call<?> call) {
+        return (AttemptExchange) field(call.driver, "main");
+    }
 }

@@ -29,7 +29,7 @@ class CongestionTest {
     private Bucket<String> bucket;
 
     private void connect(Boolean backlog) {
-        cluster.level = 7;
+        cluster.level = 11;
         node.offersPings = true;
         node.backlog = backlog;
         node.reaction = request -> request.key().equals("slow") ? new Reaction.Delay(resumed) : new Reaction.Serve();
@@ -73,6 +73,22 @@ class CongestionTest {
 
         gets.forEach(CompletableFuture::join);
         assertThat(node.count("get")).isEqualTo(200);
+    }
+
+    @Test
+    void soDoesABacklogOfTransactions() {
+        connect(true);
+        var commits = IntStream.range(0, 100)
+                .mapToObj(i -> client.transaction().delete(bucket, "slow").commitAsync())
+                .toList();
+        await().until(() -> node.commits.size() >= SendLimit.MIN_CALLS);
+        assertThat(bucket.scan().iterator().hasNext()).isFalse();
+        assertThat(node.commits).hasSize(SendLimit.MIN_CALLS);
+
+        resumed.complete(null);
+
+        commits.forEach(CompletableFuture::join);
+        assertThat(node.commits).hasSize(100);
     }
 
     @Test

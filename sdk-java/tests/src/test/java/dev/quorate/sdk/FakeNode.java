@@ -25,6 +25,8 @@ import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.proto.kv.v1.TransactWriteRequest;
+import dev.quorate.proto.kv.v1.TransactWriteResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.testing.FreePorts;
@@ -107,6 +109,7 @@ final class FakeNode {
     final Collection<PipelineRequest.Operation> operations = new ConcurrentLinkedQueue<>();
     final Collection<ScanRequest> scans = new ConcurrentLinkedQueue<>();
     final Collection<QueryRequest> queries = new ConcurrentLinkedQueue<>();
+    final Collection<TransactWriteRequest> commits = new ConcurrentLinkedQueue<>();
     final AtomicInteger messages = new AtomicInteger();
     final AtomicInteger largestMessage = new AtomicInteger();
     final AtomicInteger topologiesAsked = new AtomicInteger();
@@ -765,6 +768,25 @@ final class FakeNode {
             } else if (!(chosen instanceof Reaction.Silence)) {
                 response.onNext(withFittingSiblings(store.page(request)));
                 response.onCompleted();
+            }
+        }
+
+        @Override
+        public void transactWrite(TransactWriteRequest request, StreamObserver<TransactWriteResponse> response) {
+            commits.add(request);
+            String key = request.getActions(0).getKey().toStringUtf8();
+            Reaction chosen =
+                    reaction.apply(new Received("commit", key, ByteString.EMPTY, request.getRequestId(), 0, false));
+            Runnable commit = () -> {
+                response.onNext(TransactWriteResponse.getDefaultInstance());
+                response.onCompleted();
+            };
+            if (chosen instanceof Reaction.Refuse refusal) {
+                response.onError(StatusProto.toStatusException(refusal.status()));
+            } else if (chosen instanceof Reaction.Delay late) {
+                var unused = late.until().thenRun(commit);
+            } else if (!(chosen instanceof Reaction.Silence)) {
+                commit.run();
             }
         }
 

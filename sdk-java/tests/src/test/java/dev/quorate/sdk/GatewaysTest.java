@@ -247,7 +247,7 @@ class GatewaysTest {
         await().until(() -> first.streamsOpened() == 2);
 
         time.advance(Duration.ofMillis(4999));
-        assertThat(probe.countCalls(call -> !call.driver.mainExchange().wasSent()))
+        assertThat(probe.countCalls(call -> !ClientProbe.mainExchange(call).wasSent()))
                 .isOne();
         time.advance(Duration.ofMillis(1));
 

@@ -65,7 +65,7 @@ class LateNodeTest implements Closeable {
     private Bucket<String> bucket;
 
     LateNodeTest() {
-        cluster.level = 7;
+        cluster.level = 11;
         cluster.west = List.of(fit.id);
         sick.offersPings = true;
         sick.withholdPongs();
@@ -176,6 +176,30 @@ class LateNodeTest implements Closeable {
         resumed.complete(null);
 
         assertThat(read.join().report().coordinator()).isEqualTo(sick.id);
+    }
+
+    @Test
+    void aLargeTransactionIsOverdueAfterItsTransferAndItsHedgeHasTheTimeOfItsOwnNode() {
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        builder.attemptTimeout(Duration.ofMillis(500));
+        sick.resumePongs();
+        sick.reaction = request -> request.kind().equals("commit") ? new Reaction.Silence() : new Reaction.Serve();
+        fit.timeMillis = 1_800_000_000_000L;
+        connect();
+        bucket.put("k", "v");
+        greet(fit);
+        var commit = client.transaction().put(bucket, "k", "v".repeat(300_000)).commitAsync();
+        await().until(() -> sick.commits.size() == 1);
+
+        answerPings(sick, 7);
+        assertNextAttemptAfter(BETWEEN_PINGS);
+        commit.join();
+
+        assertThat(fit.commits).singleElement().satisfies(hedge -> {
+            assertThat(hedge.getRequestId())
+                    .isEqualTo(sick.commits.iterator().next().getRequestId());
+            assertThat(hedge.getStartTime().getSeconds()).isEqualTo(1_800_000_000L);
+        });
     }
 
     @Test

@@ -49,7 +49,8 @@ final class PauseSkipper {
             case DELAY -> true;
             case OPEN ->
                 ClientProbe.field(ClientProbe.field(call.attempts, "hedge"), "attempt") == null
-                        && isTriedAgainInVain(call.driver.mainExchange().attempt.node());
+                        && isTriedAgainInVain(
+                                ClientProbe.mainExchange(call).attempt.node());
             case RECONNECT -> isTriedAgainInVain((Node) ClientProbe.field(call.driver, "awaited"));
             default -> false;
         };

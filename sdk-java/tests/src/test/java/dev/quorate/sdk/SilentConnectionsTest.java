@@ -76,7 +76,7 @@ class SilentConnectionsTest {
         probe.awaitCalls(
                 20,
                 call -> call.attempts.state() == Attempts.State.HELD
-                        || call.driver.mainExchange().wasSent());
+                        || ClientProbe.mainExchange(call).wasSent());
         return calls;
     }
 
@@ -227,7 +227,7 @@ class SilentConnectionsTest {
         connectThroughNatAndIdle("LATEST");
         nats.forEach(TcpBalancer::forgetConnections);
         CompletableFuture<?> write = bucket.putAsync("k", "v");
-        probe.awaitCalls(1, call -> call.driver.mainExchange().wasSent());
+        probe.awaitCalls(1, call -> ClientProbe.mainExchange(call).wasSent());
 
         time.advance(Duration.ofMillis(510));
         await().until(() -> cluster.nodes.stream().allMatch(each -> each.pings.get() == 2));
