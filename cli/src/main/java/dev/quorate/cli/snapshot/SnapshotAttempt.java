@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The parts with one id, from their beginning to the nodes' verdict. */
@@ -34,6 +35,8 @@ final class SnapshotAttempt {
 
     /** The nodes that may hold a part which will never be finished. */
     private final Set<String> toDiscard = new TreeSet<>(SnapshotNames.BY_NUMBER);
+
+    private long shownNanos = System.nanoTime();
 
     SnapshotAttempt(SnapshotNodes nodes, String name, String id, Duration pause, Consumer<String> progress) {
         this.nodes = nodes;
@@ -105,10 +108,13 @@ final class SnapshotAttempt {
         return answers.given();
     }
 
-    /** Returns the nodes whose parts are cut. */
+    /** Returns the nodes whose parts are cut. It waits beyond the hold, since that lapses harmlessly in a cluster without transactions. */
     private Set<String> awaitCuts(Set<String> begun, Duration hold) throws InterruptedException {
         SortedMap<String, Boolean> cut = step(begun, HoldSnapshotRequest.Step.STEP_AWAIT_CUT, hold);
         while (cut.containsValue(false)) {
+            List<String> busy =
+                    cut.keySet().stream().filter(Predicate.not(cut::get)).toList();
+            showIfDue("waiting for the memory tables of " + String.join(", ", busy) + " to reach the disk");
             cut = step(cut.keySet(), HoldSnapshotRequest.Step.STEP_AWAIT_CUT, hold);
         }
         return cut.keySet();
@@ -141,7 +147,6 @@ final class SnapshotAttempt {
     /** Each round also asks the nodes that are done, which would otherwise discard their parts while a slow node copies. */
     private void await(Set<String> begun) throws InterruptedException {
         AwaitSnapshotRequest await = AwaitSnapshotRequest.newBuilder().setId(id).build();
-        long shownNanos = System.nanoTime();
         for (Set<String> asked = begun; !reports.keySet().containsAll(asked); ) {
             SnapshotNodes.Answers<AwaitSnapshotResponse> answers =
                     nodes.ask(asked, "answer", stub -> stub.awaitSnapshot(await));
@@ -155,11 +160,16 @@ final class SnapshotAttempt {
                 }
             });
             asked = answers.given().keySet();
-            if (!busy.isEmpty() && System.nanoTime() - shownNanos >= BETWEEN_LINES.toNanos()) {
-                progress.accept(
-                        reports.size() + " of " + asked.size() + " parts are taken; " + String.join(", ", busy));
-                shownNanos = System.nanoTime();
+            if (!busy.isEmpty()) {
+                showIfDue(reports.size() + " of " + asked.size() + " parts are taken; " + String.join(", ", busy));
             }
+        }
+    }
+
+    private void showIfDue(String line) {
+        if (System.nanoTime() - shownNanos >= BETWEEN_LINES.toNanos()) {
+            progress.accept(line);
+            shownNanos = System.nanoTime();
         }
     }
 
