@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Programs.Ended;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -132,6 +134,39 @@ final class TransactionsIT {
         assertEnds(kvctl("txn -b nowhere --put bad0=v"), 4, "Action 0");
         assertEnds(kvctl("mget bad0 bad0 -b emails --atomic"), 2, "Action 1");
         assertThat(kvctl("scan -b emails --prefix bad").out()).isEmpty();
+    }
+
+    /** A key on which a client commits all the time is locked for about half of it. */
+    @Test
+    void operatorsSeeALockAndTheRateOfTransactions() {
+        AtomicBoolean seen = new AtomicBoolean();
+        try (QuorateClient client = cluster.client()) {
+            Transaction deletion = client.transaction().delete(client.bucket("users"), "busy");
+            CompletableFuture<Void> commits = CompletableFuture.runAsync(
+                    () -> {
+                        while (!seen.get()) {
+                            Starvation.outlast(deletion::commit);
+                        }
+                    },
+                    task -> new Thread(task, "commits").start());
+            try {
+                awaitSaid(
+                        "key inspect busy -b users",
+                        "n\\d has the key locked for a delete by a transaction that began at 20.*: n\\d, n\\d, n\\d");
+                awaitSaid(
+                        "key inspect busy -b users -o json",
+                        "\"intent\":\\{\"change\":\"delete\",\"started\":\"20[^\"]+\",\"record\":\"[0-9a-f]+\",\"recordOwners\":\\[\"n");
+                awaitSaid("top -o json", "\"transactionsPerSecond\":[1-9]");
+            } finally {
+                seen.set(true);
+                commits.join();
+            }
+        }
+    }
+
+    private void awaitSaid(String words, String pattern) {
+        Polls.sparingly(words)
+                .untilAsserted(() -> assertThat(kvctl(words).said()).containsPattern(pattern));
     }
 
     @Test

@@ -77,6 +77,8 @@ final class LivePageIT {
                 .startsWith("BUCKET")
                 .doesNotContain("\u001b");
 
+        assertShowsTransactions();
+
         project.succeeds("dev add --stage");
         awaitShown(STATES, ".*,n4 JOINING");
         awaitShown("document.querySelector('#problems').textContent", ".*n4: Staged changes.*kvctl cluster plan.*");
@@ -97,6 +99,17 @@ final class LivePageIT {
 
         project.succeeds("dev kill 1");
         awaitShown("document.querySelector('#stale').textContent", "This node does not answer.*");
+    }
+
+    /** The rate is that of the last seconds, so each look follows a transaction of its own. */
+    private void assertShowsTransactions() throws Exception {
+        String totals = "document.querySelector('#totals').textContent";
+        assertThat(browser.evaluate(totals)).doesNotContain("Transactions/s");
+        project.succeeds("bucket create accounts --type linearizable");
+        Polls.sparingly("the rate of transactions").untilAsserted(() -> {
+            project.succeeds("txn --bucket accounts --incr ann=1");
+            assertThat(browser.evaluate(totals)).contains("Transactions/s");
+        });
     }
 
     private void assertLooksRight() throws IOException {

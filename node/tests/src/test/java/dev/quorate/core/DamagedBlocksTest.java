@@ -30,6 +30,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
+import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.transfer.TransferStatus;
@@ -248,6 +249,18 @@ class DamagedBlocksTest {
         keys.deliverHints();
         assertThat(keys.entries(Table.HINTS)).isZero();
         assertThat(keys.entries(Table.DUE)).isZero();
+    }
+
+    @Test
+    void theOnlyRecordOfATransactionDoesNotCountAsAbsentAfterADamagedBlock() {
+        world = new ConsensusWorld(1);
+        world.call(A, PUT);
+        world.node(A).storage.findDamagedBlock();
+        world.pass(REPAIR);
+        Key record = new Key(TransactionBuckets.idFor(1), Bytes.utf8("any"));
+        assertThat(replica(A).lost().mayBeLost(record, replica(A).keyspace().hash(record)))
+                .isTrue();
+        assertThat(replica(A).lost().report().buckets()).containsExactly("default");
     }
 
     @Test

@@ -36,12 +36,13 @@ class LoadMeterTest {
             }
             writes.record(7_000_000);
             writes.record(7_000_000);
+            metrics.histogram("client_transaction_nanos", "").record(50_000_000);
             metrics.counter("client_failures_total", "").add(3);
             metrics.counter("client_calls_refused_total", "").add(4);
             time.pass(SECOND);
         }
         // The 99th percentile is in the middle of the bucket from 5 to 10 ms.
-        assertThat(meter.rates()).isEqualTo(new LoadMeter.Rates(98, 2, 0, 7, 7_500_000));
+        assertThat(meter.rates()).isEqualTo(new LoadMeter.Rates(98, 2, 1, 7, 7_500_000));
         time.pass(Duration.ofSeconds(5));
         assertThat(meter.rates()).isEqualTo(new LoadMeter.Rates(0, 0, 0, 0, 0));
     }
