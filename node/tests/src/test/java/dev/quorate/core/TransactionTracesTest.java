@@ -82,6 +82,8 @@ class TransactionTracesTest {
         M6_LATE_LOCKS_NEVER_WAIT(TransactionTracesTest::aBurstThatFitsIntoItsTimeoutCommitsWhole),
         M6_EACH_TURN_WAKES_ALL_LOCKS(TransactionTracesTest::aBurstThatFitsIntoItsTimeoutCommitsWhole),
         M6_A_FAILED_LOCK_KEEPS_ITS_TURN(TransactionTracesTest::aLockWhoseConditionFailsLeavesTheKeyToTheOthers),
+        M6_A_RETRY_IS_NOT_LATE(TransactionTracesTest::overloadedKeysGoOnCommitting),
+        M6_ONE_RIVAL_IS_AN_OVERLOAD(TransactionTracesTest::aLateLockKeepsItsTurnInAShortQueue),
         M7_AN_UNFINISHED_COMMIT_EXPIRES(TransactionTracesTest::aCommitOutlivesTheUsualLifeOfItsRecord),
         M7_NO_SWEEP(TransactionTracesTest::theSweepEndsWhatADeadCoordinatorHasLeft),
         M8_A_REFUSAL_SKIPS_THE_RECORD(TransactionTracesTest::aConditionThatTheOwnCommitHasBrokenIsNoFailure),
@@ -334,7 +336,7 @@ class TransactionTracesTest {
     /** A turn takes about 11 ms, so the keys can serve some 200 of these 2,000. */
     @Test
     void overloadedKeysGoOnCommitting() {
-        assertThat(world.commitsOfTransfers(1, 2_000, Duration.ofMillis(400))).isGreaterThan(150);
+        assertThat(world.commitsOfTransfers(1, 2_000, Duration.ofMillis(400))).isGreaterThan(170);
     }
 
     @Test
@@ -342,6 +344,20 @@ class TransactionTracesTest {
         assertThat(world.commitsOfTransfers(75, 1, Duration.ofSeconds(1))).isEqualTo(75);
         // A lock joins the queue again when its step is repeated, but not at each turn.
         assertThat(world.nodes.node(A).count("transaction_waits_total")).isLessThan(2 * 75 * 10);
+    }
+
+    @Test
+    void aLateLockKeepsItsTurnInAShortQueue() {
+        world.park(D, Resolve.class);
+        world.start(D, "first", TRANSFER);
+        world.startAgain("late", WINDOW.dividedBy(2));
+        var late = world.send(E, "late", Duration.ofSeconds(1), TRANSFER);
+        world.nodes.pass(Duration.ofMillis(5));
+        var fresh = world.send(E, "fresh", Duration.ofSeconds(1), TRANSFER);
+        world.nodes.pass(Duration.ofMillis(5));
+        world.nodes.deliverParked();
+        answerOf(world.afterAMoment(late));
+        answerOf(fresh);
     }
 
     @Test

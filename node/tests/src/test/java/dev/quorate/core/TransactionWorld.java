@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientTransaction;
@@ -177,13 +178,24 @@ final class TransactionWorld {
         List<CompletableFuture<Result<TransactionAnswer>>> calls = new ArrayList<>();
         for (int now = 0; now < millis + timeout.toMillis(); now++) {
             while (now < millis && calls.size() < (now + 1) * perMilli) {
-                calls.add(send(ConsensusWorld.D + now % 2, "transfer " + calls.size(), timeout, TRANSFER));
+                calls.add(transferTwice(ConsensusWorld.D + now % 2, "transfer " + calls.size(), timeout));
             }
             nodes.pass(Duration.ofMillis(1));
         }
         return calls.stream()
                 .filter(call -> call.getNow(null) instanceof Result.Answered)
                 .count();
+    }
+
+    /** As an SDK, it uses the rest of its time for a second attempt. */
+    private CompletableFuture<Result<TransactionAnswer>> transferTwice(int node, String id, Duration timeout) {
+        NodeContext context = replica(node).node();
+        long deadlineNanos = context.clock().nanos() + timeout.toNanos();
+        return send(node, id, timeout, TRANSFER)
+                .thenCompose(first -> first instanceof Result.Answered
+                                || context.timeUntil(deadlineNanos).isZero()
+                        ? CompletableFuture.completedFuture(first)
+                        : send(node, id, context.timeUntil(deadlineNanos), TRANSFER));
     }
 
     /** Running the result delivers those steps of the node, and lets later ones pass. */

@@ -38,6 +38,9 @@ public final class IntentWaits {
 
     private static final String BUSY_KEY = "transactions";
 
+    /** Fewer requests show no overload. They have met a stall, or a transaction that is large. */
+    private static final int MIN_WAITING_TO_SHED = 8;
+
     /** Plain requests come first, and then the oldest lock. */
     private static final Comparator<Request> TURNS = Comparator.comparing(
                     Request::run, Comparator.nullsFirst(Comparator.<Intent.Run>naturalOrder()))
@@ -234,7 +237,7 @@ public final class IntentWaits {
             long nowMillis = node.clock().wallMillis();
             TransactionStep.Lock lock = request.lock();
             TransactionStep.Lock youngest =
-                    waiting.isEmpty() ? null : waiting.last().lock();
+                    waiting.size() < MIN_WAITING_TO_SHED ? null : waiting.last().lock();
             if (lock == null
                     || nowMillis < lock.lateMillis()
                     || youngest == null

@@ -94,18 +94,20 @@ final class TransactionAttempt {
         this.node = coordinator.local.node();
         this.transaction = transaction;
         this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
-        this.lateMillis = lateMillis(node.clock().wallMillis(), timeout.toMillis());
+        this.lateMillis = lateMillis(transaction.startMillis(), node.clock().wallMillis() + timeout.toMillis());
         this.done = done;
         this.timer = node.timers().after(timeout, () -> answer(Result.failed(unfinished())));
     }
 
     /**
-     * Between half and three quarters of the timeout. Attempts become late in groups, because the owners of two busy keys must choose the same next
-     * transaction. If they became late one by one, each owner would choose the one that the other has just refused.
+     * Between half and three quarters of the call's time. That includes its earlier attempts, or a retry would return as the oldest, and wound the holder.
+     * Calls become late in groups, because the owners of two busy keys must choose the same next transaction. If they became late one by one, each owner would
+     * choose the one that the other has just refused.
      */
-    private static long lateMillis(long nowMillis, long timeoutMillis) {
-        long stepMillis = Long.highestOneBit(Math.max(1, timeoutMillis / 4));
-        return Math.max(0, ((nowMillis + timeoutMillis / 2) / stepMillis + 1) * stepMillis);
+    private static long lateMillis(long startMillis, long deadlineMillis) {
+        long spanMillis = deadlineMillis - startMillis;
+        long stepMillis = Long.highestOneBit(Math.max(1, spanMillis / 4));
+        return Math.max(0, ((startMillis + spanMillis / 2) / stepMillis + 1) * stepMillis);
     }
 
     /** The record is chosen before any lock is sent (transactions.md M1). */
