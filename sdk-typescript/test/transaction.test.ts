@@ -55,9 +55,9 @@ void test('without a final answer the outcome is unknown', async (context) => {
 });
 
 void test('a failed condition is final after an unknown outcome', async (context) => {
-  const { a, b, commit } = await committing(context);
-  a.refusesCommits = 'DEADLINE';
-  b.refusesCommits = 'PRECONDITION_FAILED';
+  const { a, b, c, commit } = await committing(context);
+  a.refusesCommits = b.refusesCommits = 'DEADLINE';
+  c.refusesCommits = 'PRECONDITION_FAILED';
   await assert.rejects(commit(), { reason: 'PRECONDITION_FAILED', outcomeUnknown: false });
 });
 
