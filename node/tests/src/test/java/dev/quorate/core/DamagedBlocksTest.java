@@ -25,6 +25,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.LostKeys;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
@@ -254,6 +255,14 @@ class DamagedBlocksTest {
     @Test
     void theOnlyRecordOfATransactionDoesNotCountAsAbsentAfterADamagedBlock() {
         world = new ConsensusWorld(1);
+        // The buckets of the records follow those of the ring, not of the configuration.
+        BucketCatalog buckets = replica(A)
+                .node()
+                .ring()
+                .state()
+                .buckets()
+                .or(replica(A).keyspace().buckets());
+        world.change(edit -> edit.buckets(buckets), A);
         world.call(A, PUT);
         world.node(A).storage.findDamagedBlock();
         world.pass(REPAIR);
