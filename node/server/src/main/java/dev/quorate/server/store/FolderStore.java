@@ -21,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** A store in a folder that all nodes have mounted. It follows no symbolic link below that folder. */
 final class FolderStore implements ObjectStore {
@@ -87,6 +88,17 @@ final class FolderStore implements ObjectStore {
         } else if (attributes.isRegularFile()) {
             contents.files().put(name, attributes.size());
         }
+    }
+
+    @Override
+    public boolean hasFileBelow(String folder, Predicate<String> name) throws StoreException {
+        FolderContents contents = list(folder);
+        for (String below : contents.folders()) {
+            if (hasFileBelow(folder + "/" + below, name)) {
+                return true;
+            }
+        }
+        return contents.files().keySet().stream().anyMatch(name);
     }
 
     @Override
@@ -189,6 +201,8 @@ final class FolderStore implements ObjectStore {
         }
         for (String below : contents.folders()) {
             removePieces(folder + "/" + below);
+            // A series without files is neither listed nor pruned, so its empty folders would stay.
+            deleteFolder(folder + "/" + below);
         }
     }
 

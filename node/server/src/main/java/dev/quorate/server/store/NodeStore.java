@@ -14,6 +14,11 @@ public final class NodeStore implements AutoCloseable {
     /** A transfer may make up for so much time in which it was below its rate. */
     private static final long CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** Opens the store that the settings name. */
+    interface Connector {
+        ObjectStore connect(StoreSettings settings, StoreRetries retries) throws StoreException;
+    }
+
     final AtomicLong sentBytes = new AtomicLong();
     final AtomicLong readBytes = new AtomicLong();
     final StoreRetries retries;
@@ -21,15 +26,25 @@ public final class NodeStore implements AutoCloseable {
     private final AtomicLong repeated = new AtomicLong();
     private final AtomicLong paidUntilNanos = new AtomicLong(System.nanoTime());
     private final Optional<StoreSettings> settings;
+    private final Connector connector;
     private final long bytesPerSecond;
     private volatile @Nullable ObjectStore connected;
 
     /** @param rate selects one of the settings */
     public NodeStore(Optional<StoreSettings> settings, ToLongFunction<StoreSettings> rate) {
+        this(settings, rate, NodeStore::connect);
+    }
+
+    NodeStore(Optional<StoreSettings> settings, ToLongFunction<StoreSettings> rate, Connector connector) {
         this.settings = settings;
+        this.connector = connector;
         this.bytesPerSecond = settings.map(rate::applyAsLong).orElse(Long.MAX_VALUE);
         // With the default timeout, the pauses add up to 15 seconds.
         this.retries = new StoreRetries(timeout().dividedBy(60), repeated::incrementAndGet);
+    }
+
+    private static ObjectStore connect(StoreSettings settings, StoreRetries retries) throws StoreException {
+        return settings.isS3() ? S3Store.connect(settings, retries) : new FolderStore(Path.of(settings.location()));
     }
 
     public void publish(Metrics metrics) {
@@ -63,7 +78,7 @@ public final class NodeStore implements AutoCloseable {
             StoreSettings given = settings.orElseThrow(() -> StoreException.unavailable(
                     "it has no snapshot store",
                     "set snapshots.store in the configuration of each node, and restart it"));
-            store = given.isS3() ? S3Store.connect(given, retries) : new FolderStore(Path.of(given.location()));
+            store = connector.connect(given, retries);
             connected = store;
         }
         return store;

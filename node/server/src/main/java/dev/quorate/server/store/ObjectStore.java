@@ -3,6 +3,7 @@ package dev.quorate.server.store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 
 /**
  * Files by keys such as {@code a/b/c}, which {@link StoreSession} has checked. A file becomes visible whole or not at all. The methods block, any thread may
@@ -16,6 +17,9 @@ interface ObjectStore extends AutoCloseable {
 
     /** What lies directly in a folder, of which the top one is "". A folder that does not exist is empty. */
     FolderContents list(String folder) throws StoreException;
+
+    /** Whether a file with such a name lies at any depth below the folder. */
+    boolean hasFileBelow(String folder, Predicate<String> name) throws StoreException;
 
     void put(String key, byte[] content) throws StoreException;
 

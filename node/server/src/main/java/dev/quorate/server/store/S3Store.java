@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -33,6 +34,8 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A store in S3, or in a server that is compatible with it. No other class uses the AWS SDK, so only a node with such a store loads it. */
 final class S3Store implements ObjectStore {
@@ -87,23 +90,70 @@ final class S3Store implements ObjectStore {
 
     @Override
     public FolderContents list(String folder) throws StoreException {
-        String start = folder.isEmpty() ? prefix : prefix + folder + "/";
+        String start = startOf(folder);
         FolderContents contents = new FolderContents();
-        String next = null;
+        String token = null;
         do {
-            String token = next;
-            ListObjectsV2Response page = call(
-                    "list",
-                    folder,
-                    () -> client.listObjectsV2(list ->
-                            list.bucket(bucket).prefix(start).delimiter("/").continuationToken(token)));
-            page.contents().forEach(file -> contents.files().put(file.key().substring(start.length()), file.size()));
+            ListObjectsV2Response page = page(folder, "/", token);
+            for (S3Object file : page.contents()) {
+                String name = file.key().substring(start.length());
+                contents.files().put(name, file.size());
+                if (file.storageClass() == ObjectStorageClass.GLACIER
+                        || file.storageClass() == ObjectStorageClass.DEEP_ARCHIVE) {
+                    contents.archived().add(name);
+                }
+            }
             page.commonPrefixes()
                     .forEach(below -> contents.folders()
                             .add(below.prefix().substring(start.length()).replaceAll("/$", "")));
-            next = Boolean.TRUE.equals(page.isTruncated()) ? page.nextContinuationToken() : null;
-        } while (next != null);
+            token = tokenAfter(page, folder);
+        } while (token != null);
         return contents;
+    }
+
+    @Override
+    public boolean hasFileBelow(String folder, Predicate<String> name) throws StoreException {
+        String token = null;
+        do {
+            ListObjectsV2Response page = page(folder, null, token);
+            if (page.contents().stream()
+                    .map(file -> file.key().substring(file.key().lastIndexOf('/') + 1))
+                    .anyMatch(name)) {
+                return true;
+            }
+            token = tokenAfter(page, folder);
+        } while (token != null);
+        return false;
+    }
+
+    private String startOf(String folder) {
+        return folder.isEmpty() ? prefix : prefix + folder + "/";
+    }
+
+    private ListObjectsV2Response page(String folder, @Nullable String delimiter, @Nullable String token)
+            throws StoreException {
+        return call(
+                "list",
+                folder,
+                () -> client.listObjectsV2(list -> list.bucket(bucket)
+                        .prefix(startOf(folder))
+                        .delimiter(delimiter)
+                        .continuationToken(token)));
+    }
+
+    /** Null after the last page. A partial listing is an error: it could hide a marker, whose files would then be deleted as those of a failed upload. */
+    private @Nullable String tokenAfter(ListObjectsV2Response page, String folder) throws StoreException {
+        if (!Boolean.TRUE.equals(page.isTruncated())) {
+            return null;
+        }
+        String token = page.nextContinuationToken();
+        if (token == null || token.isEmpty()) {
+            throw StoreException.unavailable(
+                    "the store lists only a part of " + settings.location() + "/" + folder
+                            + ", and gives no token for the rest",
+                    "use a store that supports ListObjectsV2");
+        }
+        return token;
     }
 
     @Override
@@ -307,6 +357,9 @@ final class S3Store implements ObjectStore {
                 + settings.endpoint().map(endpoint -> " at " + endpoint).orElse("") + ": ";
         if (failure instanceof AwsServiceException answer) {
             String code = codeOf(answer);
+            if (code.equals("InvalidObjectState")) {
+                return StoreException.archived(address);
+            }
             return code.equals("NoSuchKey")
                     ? StoreException.missing(address + " is missing")
                     : StoreException.unavailable(

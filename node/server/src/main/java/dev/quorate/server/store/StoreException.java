@@ -6,11 +6,12 @@ import java.io.IOException;
 public final class StoreException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** Only {@code MISSING} and {@code DAMAGED} say anything about a snapshot. */
+    /** Only {@code MISSING} and {@code DAMAGED} say that a snapshot has lost anything. */
     public enum StoreFault {
         UNAVAILABLE,
         MISSING,
         DAMAGED,
+        ARCHIVED,
         REFUSED
     }
 
@@ -37,6 +38,14 @@ public final class StoreException extends IOException {
         return new StoreException(StoreFault.DAMAGED, finding, nextStep);
     }
 
+    static StoreException archived(String address) {
+        return new StoreException(
+                StoreFault.ARCHIVED,
+                address + " is archived, and cannot be read until it is thawed",
+                "thaw the files in the folder of its series with the store's tools, such as 'aws s3api restore-object', "
+                        + "and exempt snapshots.store from lifecycle rules that archive objects");
+    }
+
     public static StoreException refused(String finding, String nextStep) {
         return new StoreException(StoreFault.REFUSED, finding, nextStep);
     }
@@ -60,6 +69,10 @@ public final class StoreException extends IOException {
     /** Whether the store has answered that a file is absent or wrong. */
     public boolean isLoss() {
         return fault == StoreFault.MISSING || fault == StoreFault.DAMAGED;
+    }
+
+    boolean isArchived() {
+        return fault == StoreFault.ARCHIVED;
     }
 
     public String finding() {

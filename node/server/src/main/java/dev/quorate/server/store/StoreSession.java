@@ -70,6 +70,10 @@ public final class StoreSession {
         return contents;
     }
 
+    boolean hasFileBelow(String folder) throws StoreException {
+        return objects().hasFileBelow(plain(folder), NAME.asMatchPredicate());
+    }
+
     public void write(String key, byte[] content) throws StoreException {
         objects().put(plain(key), content);
         store.sentBytes.addAndGet(content.length);

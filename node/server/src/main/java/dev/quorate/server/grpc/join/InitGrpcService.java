@@ -17,7 +17,7 @@ import dev.quorate.server.config.Tuning;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.snapshot.SnapshotCodec;
-import dev.quorate.server.grpc.snapshot.StoreCatalog;
+import dev.quorate.server.grpc.snapshot.StoreCodec;
 import dev.quorate.server.store.StoreException;
 import dev.quorate.server.system.SystemRandom;
 import dev.quorate.server.tls.TransportSecurity;
@@ -124,7 +124,7 @@ final class InitGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase 
         blocking.answer(
                 observer,
                 () -> ListStoredSnapshotsResponse.newBuilder()
-                        .setListing(new StoreCatalog(restores.own().session()).listing())
+                        .setListing(StoreCodec.listing(restores.own().session()))
                         .build(),
                 failure -> ListStoredSnapshotsResponse.newBuilder()
                         .setProblem(problem(failure))

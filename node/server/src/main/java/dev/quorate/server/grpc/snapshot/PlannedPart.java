@@ -5,17 +5,17 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.proto.backup.v1.OwnRestorePlan;
 import dev.quorate.proto.backup.v1.RestorePlan;
-import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.backup.v1.SnapshotMember;
-import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.proto.files.RestorePlans;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.runs.RunFolder;
+import dev.quorate.server.store.PartList;
 import dev.quorate.server.store.StoreException;
 import dev.quorate.server.store.StoreSession;
+import dev.quorate.server.store.StoredPlace;
 import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.JoinedFile;
@@ -138,14 +138,13 @@ public final class PlannedPart {
     /** Fails unless the node can read the list of its part, and has room for the rest of it. Writes nothing. */
     public void requireFetchable(StoreSession store) throws IOException {
         if (hasPart()) {
-            requireRoom(place.readList(store, node()));
+            requireRoom(StoreCodec.reader(store).readList(place, node()));
         }
     }
 
     /** The runs are linked into the storage, and the tables are copied. */
-    private void requireRoom(SnapshotList list) throws IOException {
-        long neededBytes =
-                StoredPlace.bytesOf(list) + list.getTables().getBytes() - FileTree.sum(FileTree.sizes(folder));
+    private void requireRoom(PartList list) throws IOException {
+        long neededBytes = list.files().bytes() + list.files().tables().bytes() - FileTree.sum(FileTree.sizes(folder));
         long freeBytes = directory.toFile().getUsableSpace();
         if (neededBytes > freeBytes) {
             throw StoreException.refused(
@@ -156,18 +155,18 @@ public final class PlannedPart {
     }
 
     public void fetch(StoreSession store) throws IOException {
-        SnapshotList list = place.readList(store, node());
+        PartList list = StoreCodec.reader(store).readList(place, node());
         requireRoom(list);
-        store.expect(StoredPlace.bytesOf(list));
+        store.expect(list.files().bytes());
         Path runs = DataDirectory.create(DataDirectory.create(folder).resolve(RunFolder.NAME));
-        store.forEach(StoredPlace.filesOf(list), file -> fetchFile(store, file));
+        store.forEach(list.listedFiles(), file -> fetchFile(store, file));
         for (Path filled : List.of(runs, folder, directory)) {
             DiskLogFiles.syncDirectory(filled);
         }
-        DurableFile.write(list(), CheckedJson.bytesOf(list));
+        DurableFile.write(list(), list.encode());
     }
 
-    private void fetchFile(StoreSession store, StoredPlace.ListedFile file) throws IOException {
+    private void fetchFile(StoreSession store, PartList.ListedFile file) throws IOException {
         Path target = folder.resolve(file.path());
         if (Files.exists(target)) {
             store.advance(file.bytes());

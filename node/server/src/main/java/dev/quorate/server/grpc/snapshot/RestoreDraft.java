@@ -6,10 +6,14 @@ import dev.quorate.core.snapshot.MachinePairing;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.proto.admin.v1.RestoreClusterRequest;
 import dev.quorate.proto.backup.v1.RestorePlan;
+import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.backup.v1.SnapshotMember;
 import dev.quorate.proto.files.RestorePlans;
+import dev.quorate.server.store.SnapshotRepository;
 import dev.quorate.server.store.StoreException;
 import dev.quorate.server.store.StoreSession;
+import dev.quorate.server.store.StoredParts;
+import dev.quorate.server.store.StoredPlace;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -20,15 +24,16 @@ public final class RestoreDraft {
     private final RestoreClusterRequest request;
     private final StoredPlace place;
     private final StoredParts parts;
+    private final SnapshotList common;
 
     /** @throws StoreException also if the parts do not suffice */
     public RestoreDraft(StoreSession store, RestoreClusterRequest request) throws IOException {
-        StoreCatalog.ChosenSnapshot chosen =
-                new StoreCatalog(store).find(request.getSnapshot(), request.getClusterId(), "");
+        SnapshotRepository.InspectedSnapshot chosen = StoreCodec.reader(store)
+                .inspect(request.getSnapshot(), request.getClusterId(), request.getWithoutList());
         this.request = request;
         this.place = chosen.place();
-        this.parts = StoredParts.inspect(store, chosen.series(), place, request.getWithoutList());
-        if (parts.whole().isEmpty() || !(parts.suffice() || request.getUnsafe())) {
+        this.parts = chosen.parts();
+        if (!parts.areUsable(request.getUnsafe())) {
             throw StoreException.refused(
                     "snapshot " + place.name() + " has too few whole parts, so "
                             + RestorePlans.risk(parts.incompleteBuckets())
@@ -37,7 +42,8 @@ public final class RestoreDraft {
                                     .collect(Collectors.joining()),
                     "restore another snapshot" + (parts.whole().isEmpty() ? "" : ", or accept that with --unsafe"));
         }
-        requireMembers(request.getWithoutList(), parts.common().getMembersList());
+        this.common = JsonSnapshotFormat.message(parts.common().orElseThrow());
+        requireMembers(request.getWithoutList(), common.getMembersList());
         if (request.getNodes() != 0 && request.getNodes() != members()) {
             throw StoreException.refused(
                     "snapshot " + place.name() + " needs exactly " + members() + " nodes, not " + request.getNodes(),
@@ -57,7 +63,7 @@ public final class RestoreDraft {
     }
 
     public int members() {
-        return parts.common().getMembersCount();
+        return common.getMembersCount();
     }
 
     /** @param machines one for each member */
@@ -66,12 +72,14 @@ public final class RestoreDraft {
         MachinePairing pairing = new MachinePairing(table, machines);
         boolean enoughHosts = pairing.hasEnoughHosts();
         RestorePlan.Builder plan = RestorePlans.draw(
-                        List.copyOf(parts.whole().values()),
+                        parts.whole().values().stream()
+                                .map(JsonSnapshotFormat::message)
+                                .toList(),
                         node -> home(node, pairing.machineOf(NodeId.parse(node)), enoughHosts),
                         now,
                         request.getFenceAbove())
                 .setSeries(place.series())
-                .addAllQuorums(parts.common().getQuorumsList());
+                .addAllQuorums(common.getQuorumsList());
         parts.problems()
                 .forEach((node, cause) ->
                         plan.addWarnings(node + " starts empty and fetches its data from the others: " + cause));
@@ -84,7 +92,7 @@ public final class RestoreDraft {
                     + " slots have replicas that share a " + (enoughHosts ? "datacenter, rack or host" : "host")
                     + ". After the restore, add or relabel nodes, and see 'kvctl cluster plan'");
         }
-        if (haveTls && !parts.common().getRequiresTls()) {
+        if (haveTls && !common.getRequiresTls()) {
             plan.addWarnings(
                     "the cluster of the snapshot did not require TLS, and the restored one does not either until you run 'kvctl cluster secure'");
         }
@@ -93,11 +101,11 @@ public final class RestoreDraft {
 
     private SlotTable table() throws StoreException {
         try {
-            return SnapshotCodec.settings(parts.common().getSettings()).ring().table();
+            return SnapshotCodec.settings(common.getSettings()).ring().table();
         } catch (IllegalArgumentException unreadable) {
             throw StoreException.refused(
                     "the ring of the snapshot cannot be read: " + unreadable.getMessage(),
-                    "install release " + parts.common().getRelease() + " or a later one");
+                    "install release " + common.getRelease() + " or a later one");
         }
     }
 

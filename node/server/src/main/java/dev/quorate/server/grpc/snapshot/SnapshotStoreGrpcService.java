@@ -18,9 +18,11 @@ import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.storage.snapshot.PartName;
 import dev.quorate.server.storage.snapshot.Snapshots;
 import dev.quorate.server.store.NodeStore;
+import dev.quorate.server.store.SnapshotRepository;
 import dev.quorate.server.store.StoreException;
 import dev.quorate.server.store.StoreSession;
 import dev.quorate.server.store.StoreSettings;
+import dev.quorate.server.store.StoredAge;
 import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -54,7 +56,7 @@ public final class SnapshotStoreGrpcService extends SnapshotStoreServiceGrpc.Sna
         this.snapshots = snapshots;
         this.context = context;
         this.jobs = new StoreJobs(store, System::nanoTime);
-        this.age = new StoredAge(store, cluster.clusterId());
+        this.age = new StoredAge(store, JsonSnapshotFormat.INSTANCE, cluster.clusterId());
     }
 
     public void start() {
@@ -153,59 +155,54 @@ public final class SnapshotStoreGrpcService extends SnapshotStoreServiceGrpc.Sna
 
     /** On the thread of the job. */
     private StoreJobResult work(StartStoreJobRequest request, StoreSession session) throws IOException {
-        ClusterShelf shelf = new ClusterShelf(session, cluster.clusterId());
+        SnapshotRepository repository =
+                new SnapshotRepository(session, JsonSnapshotFormat.INSTANCE, cluster.clusterId());
         StoreJobResult.Builder result = StoreJobResult.newBuilder();
         return switch (request.getJobCase()) {
-            case LIST -> result.setListing(new StoreCatalog(session).listing()).build();
+            case LIST -> result.setListing(StoreCodec.listing(session)).build();
             case PREPARE ->
-                result.setSeries(prepare(shelf, request.getPrepare())).build();
+                result.setSeries(begin(repository, request.getPrepare())).build();
             case UPLOAD ->
-                result.setSentBytes(upload(shelf, request.getUpload())).build();
-            case COMPLETE ->
-                shelf.complete(
-                        request.getComplete().getTarget(), request.getComplete().getUnsafe(), Instant.now());
-            case INSPECT -> inspect(session, request.getInspect());
-            case VERIFY -> verify(session, request.getVerify());
-            case REMOVE -> result.setSnapshot(shelf.remove(request.getRemove())).build();
+                result.setSentBytes(upload(repository, request.getUpload())).build();
+            case COMPLETE -> commit(repository, request.getComplete());
+            case INSPECT -> inspect(repository, request.getInspect());
+            case VERIFY -> verify(repository, request.getVerify());
+            case REMOVE ->
+                result.setSnapshot(StoreCodec.message(repository.delete(request.getRemove())))
+                        .build();
             case JOB_NOT_SET ->
                 throw StoreException.refused("it does not know that job", "use the kvctl of the node's release");
         };
     }
 
-    private static String prepare(ClusterShelf shelf, StartStoreJobRequest.PrepareJob job) throws IOException {
-        return shelf.prepare(
+    private static String begin(SnapshotRepository repository, StartStoreJobRequest.PrepareJob job) throws IOException {
+        return repository.begin(
                 job.getName(), job.hasKeep() ? Duration.ofSeconds(job.getKeep().getSeconds()) : null, Instant.now());
     }
 
-    private long upload(ClusterShelf shelf, UploadTarget target) throws IOException {
+    private long upload(SnapshotRepository repository, UploadTarget target) throws IOException {
         PartName name = new PartName(target.getName(), cluster.node(), target.getId());
-        return new PartUpload(
-                        shelf.store(),
-                        shelf.seriesOf(target),
-                        name,
-                        snapshots.folderOf(name.snapshot()).path())
-                .run();
+        return repository.upload(
+                target.getSeries(), name, snapshots.folderOf(name.snapshot()).path());
     }
 
-    private StoreJobResult inspect(StoreSession session, StartStoreJobRequest.PartsJob job) throws IOException {
-        StoreCatalog.ChosenSnapshot chosen = find(session, job.getChoice());
-        return StoredParts.inspect(session, chosen.series(), chosen.place(), job.getNodesList())
-                .result()
-                .setSnapshot(chosen.series().message(session, chosen.snapshot()))
-                .build();
+    private static StoreJobResult commit(SnapshotRepository repository, StartStoreJobRequest.CompleteJob job)
+            throws IOException {
+        UploadTarget target = job.getTarget();
+        return StoreCodec.result(
+                repository.commit(target.getSeries(), target.getName(), target.getId(), job.getUnsafe(), Instant.now()));
     }
 
-    private StoreJobResult verify(StoreSession session, StartStoreJobRequest.PartsJob job) throws IOException {
-        StoredPlace place = find(session, job.getChoice()).place();
-        StoreJobResult.Builder result = StoreJobResult.newBuilder();
-        for (String node : job.getNodesList()) {
-            result.addParts(new PartVerification(session, place, node).run(cluster.clusterId()));
-        }
-        return result.build();
+    private static StoreJobResult inspect(SnapshotRepository repository, StartStoreJobRequest.PartsJob job)
+            throws IOException {
+        SnapshotChoice choice = job.getChoice();
+        return StoreCodec.result(repository.inspect(choice.getSnapshot(), choice.getClusterId(), job.getNodesList()));
     }
 
-    private StoreCatalog.ChosenSnapshot find(StoreSession session, SnapshotChoice choice) throws IOException {
-        return new StoreCatalog(session).find(choice.getSnapshot(), choice.getClusterId(), cluster.clusterId());
+    private static StoreJobResult verify(SnapshotRepository repository, StartStoreJobRequest.PartsJob job)
+            throws IOException {
+        SnapshotChoice choice = job.getChoice();
+        return StoreCodec.result(repository.verify(choice.getSnapshot(), choice.getClusterId(), job.getNodesList()));
     }
 
     @Override

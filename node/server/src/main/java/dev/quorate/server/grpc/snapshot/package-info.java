@@ -3,8 +3,8 @@
  *
  * <ol>
  *   <li>{@code SnapshotGrpcService} takes this node's part.
- *   <li>{@code SnapshotStoreGrpcService} runs {@code StoreJobs}: a {@code PartUpload}, a {@code PartVerification}, or the changes of a {@code ClusterShelf}.
- *   <li>{@code StoreCatalog} reads each {@code StoredSeries}, and {@code StoredParts} says which parts of a snapshot are whole.
+ *   <li>{@code SnapshotStoreGrpcService} runs {@code StoreJobs}, each of which is one call of the {@code SnapshotRepository} in {@code store}.
+ *   <li>{@code StoreCodec} turns its results into answers, and {@code JsonSnapshotFormat} encodes its files.
  *   <li>For a restore, {@code RestoreDraft} makes the plan, and a {@code PlannedPart} is what one node fetches. The nodes agree in {@code grpc/join}.
  * </ol>
  */

@@ -1,12 +1,11 @@
-package dev.quorate.server.grpc.snapshot;
+package dev.quorate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.proto.admin.v1.SnapshotInStore;
 import dev.quorate.proto.admin.v1.UploadTarget;
 import dev.quorate.server.storage.FileTree;
-import dev.quorate.server.store.StoreException;
+import dev.quorate.server.store.SnapshotEntry.SnapshotState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the store keeps, and what it lets go. */
-class ClusterShelfTest extends ShelfFixture {
+class SnapshotRepositoryTest extends RepositoryFixture {
     @Test
     @Tag("full")
     void threeMonthsKeepEverySnapshotForItsTimeInAFewSeries() throws IOException {
@@ -28,9 +27,7 @@ class ClusterShelfTest extends ShelfFixture {
         for (int day = 0; day <= 92; day += 4) {
             nights.put(day, night(day));
 
-            assertThat(sentBytes > StoredPlace.bytesOf(model))
-                    .as("all is sent on day %d", day)
-                    .isEqualTo(day % 8 == 0);
+            assertThat(sentBytes > partBytes()).as("all is sent on day %d", day).isEqualTo(day % 8 == 0);
             assertThat(names()).contains("day" + Math.max(0, day - 12)).doesNotContain("day" + (day - 20));
             assertThat(session().list(OURS).folders()).hasSizeLessThanOrEqualTo(5);
         }
@@ -49,9 +46,9 @@ class ClusterShelfTest extends ShelfFixture {
             night(day);
         }
 
-        assertThatThrownBy(() -> shelf().remove("day0"))
+        assertThatThrownBy(() -> repository().delete("day0"))
                 .hasMessageContaining("has no complete snapshot day0 of cluster " + OTHER);
-        assertThatThrownBy(() -> shelf().remove(last.id())).isInstanceOf(StoreException.class);
+        assertThatThrownBy(() -> repository().delete(last.id())).isInstanceOf(StoreException.class);
         assertThat(names()).containsExactly("day0", "day60", "day90");
         assertSound(last);
         assertThat(FileTree.sizes(root.resolve(OURS))).isEqualTo(before);
@@ -62,12 +59,12 @@ class ClusterShelfTest extends ShelfFixture {
         for (int day : List.of(0, 7, 8)) {
             night(day);
         }
-        UploadTarget target = prepare("wrong", TWO_WEEKS, 4000);
+        UploadTarget target = begin("wrong", TWO_WEEKS, 4000);
         upload(target, 4000, NODES.subList(0, 1));
         upload(target, 9, NODES.subList(1, 3));
 
-        assertThat(shelf().complete(target, false, day(4000)).getPrunedList()).isEmpty();
-        assertThat(shelf().lastStored()).contains(day(9));
+        assertThat(commit(target, false, 4000).pruned()).isEmpty();
+        assertThat(repository().lastStored()).contains(day(9));
         assertThat(night(10).series()).doesNotEndWith(target.getSeries());
     }
 
@@ -75,10 +72,10 @@ class ClusterShelfTest extends ShelfFixture {
     void neitherDoesOneOfOnlyTwoClocks() throws IOException {
         night(0);
         night(7);
-        UploadTarget target = prepare("wrong", TWO_WEEKS, 4000);
+        UploadTarget target = begin("wrong", TWO_WEEKS, 4000);
         upload(target, 4000, List.of("n1"));
         upload(target, 8, List.of("n2"));
-        shelf().complete(target, false, day(4000));
+        commit(target, false, 4000);
 
         assertThat(names()).containsExactly("day0", "day7", "wrong");
     }
@@ -86,13 +83,13 @@ class ClusterShelfTest extends ShelfFixture {
     @Test
     void failedNightsDoNotPileUpAndTheirSeriesCanBeRemoved() throws IOException {
         StoredPlace good = night(0);
-        upload(prepare("failed", TWO_WEEKS, 7), 7, List.of("n1"));
-        UploadTarget again = prepare("again", TWO_WEEKS, 8);
+        upload(begin("failed", TWO_WEEKS, 7), 7, List.of("n1"));
+        UploadTarget again = begin("again", TWO_WEEKS, 8);
 
         assertThat(session().list(OURS + "/" + again.getSeries() + "/n1").files())
                 .isEmpty();
         assertThat(names()).containsExactly("day0", again.getSeries());
-        shelf().remove(again.getSeries());
+        repository().delete(again.getSeries());
         assertThat(session().list(OURS).folders()).hasSize(1);
         assertSound(good);
     }
@@ -106,7 +103,7 @@ class ClusterShelfTest extends ShelfFixture {
 
             assertSound(previous);
             assertSound(latest);
-            assertThat(shelf().lastStored()).contains(day(day));
+            assertThat(repository().lastStored()).contains(day(day));
             previous = latest;
         }
     }
@@ -118,7 +115,7 @@ class ClusterShelfTest extends ShelfFixture {
         StoredPlace rotten = night(40);
         flip(run(rotten, "n1"), 9000);
         assertThat(verify(rotten, "n1")).isNotEmpty();
-        assertThat(shelf().lastStored()).contains(day(0));
+        assertThat(repository().lastStored()).contains(day(0));
         Files.delete(run(night(60), "n2"));
         night(80);
         assertSound(good);
@@ -143,17 +140,17 @@ class ClusterShelfTest extends ShelfFixture {
     void twoJobsAtOnceBothEndWhole() throws IOException {
         night(0);
         night(10);
-        UploadTarget slow = prepare("slow", TWO_WEEKS, 30);
-        UploadTarget fast = prepare("fast", TWO_WEEKS, 30);
+        UploadTarget slow = begin("slow", TWO_WEEKS, 30);
+        UploadTarget fast = begin("fast", TWO_WEEKS, 30);
         upload(slow, 30, List.of("n1"));
         upload(fast, 30, NODES);
-        assertThat(shelf().complete(fast, false, day(30)).getPrunedList()).containsExactly("day0");
+        assertThat(commit(fast, false, 30).pruned()).containsExactly("day0");
         upload(slow, 30, List.of("n2"));
-        shelf().complete(slow, false, day(30));
+        commit(slow, false, 30);
 
         assertThat(names()).containsExactly("day10", "fast", "slow");
         for (String name : names()) {
-            assertSound(new StoreCatalog(session()).find(name, "", "").place());
+            assertSound(catalog().find(name, "", "").place());
         }
     }
 
@@ -161,24 +158,20 @@ class ClusterShelfTest extends ShelfFixture {
     void tooFewPartsCompleteAndPruneNothingAndTheNextAttemptUsesTheirRuns() throws IOException {
         night(0);
         night(10);
-        UploadTarget first = prepare("friday", null, 50);
+        UploadTarget first = begin("friday", null, 50);
         upload(first, 50, List.of("n3"));
         Path piece = Files.createFile(root.resolve(OURS + "/" + first.getSeries() + "/n3/runs/abandoned.piece"));
 
-        assertThat(shelf().complete(first, false, day(50)).getIncompleteBucketsList())
-                .containsExactly("default");
+        assertThat(commit(first, false, 50).parts().incompleteBuckets()).containsExactly("default");
         assertThat(listed())
-                .extracting(SnapshotInStore::getState)
-                .containsExactly(
-                        SnapshotInStore.State.STATE_COMPLETE,
-                        SnapshotInStore.State.STATE_COMPLETE,
-                        SnapshotInStore.State.STATE_INCOMPLETE);
+                .extracting(SnapshotEntry::state)
+                .containsExactly(SnapshotState.COMPLETE, SnapshotState.COMPLETE, SnapshotState.INCOMPLETE);
 
         StoredPlace second = store("friday", null, 51, NODES);
-        assertThat(sentBytes).isLessThan(StoredPlace.bytesOf(model));
+        assertThat(sentBytes).isLessThan(partBytes());
         assertThat(verify(second, "n3")).isEmpty();
         assertThat(piece).doesNotExist();
-        assertThatThrownBy(() -> prepare("friday", TWO_WEEKS, 52)).hasMessageContaining("has a snapshot friday");
+        assertThatThrownBy(() -> begin("friday", TWO_WEEKS, 52)).hasMessageContaining("has a snapshot friday");
     }
 
     @Test
@@ -188,10 +181,11 @@ class ClusterShelfTest extends ShelfFixture {
         Files.delete(root.resolve(store("half-removed", null, 2, NODES).marker()));
 
         store("half-removed", TWO_WEEKS, 2, NODES);
-        shelf().remove("day0");
+        repository().delete("day0");
         assertSound(second);
-        shelf().remove(second.id());
-        shelf().remove("half-removed");
+        repository().delete(second.id());
+        assertThat(repository().delete("half-removed").state()).isEqualTo(SnapshotState.INCOMPLETE);
+        assertThat(repository().delete("half-removed").state()).isEqualTo(SnapshotState.COMPLETE);
         assertThat(root.resolve(OURS)).isEmptyDirectory();
     }
 
@@ -204,6 +198,6 @@ class ClusterShelfTest extends ShelfFixture {
         night(40);
 
         assertSound(first);
-        assertThat(listed().get(0).getState()).isEqualTo(SnapshotInStore.State.STATE_DAMAGED);
+        assertThat(listed().get(0).state()).isEqualTo(SnapshotState.DAMAGED);
     }
 }

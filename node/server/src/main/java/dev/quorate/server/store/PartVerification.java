@@ -1,12 +1,6 @@
-package dev.quorate.server.grpc.snapshot;
+package dev.quorate.server.store;
 
-import dev.quorate.proto.admin.v1.PartInStore;
-import dev.quorate.proto.backup.v1.DamageNote;
-import dev.quorate.proto.backup.v1.SnapshotList;
-import dev.quorate.proto.files.CheckedJson;
-import dev.quorate.server.store.FolderContents;
-import dev.quorate.server.store.StoreException;
-import dev.quorate.server.store.StoreSession;
+import dev.quorate.server.store.SnapshotRepository.VerifiedPart;
 import java.io.IOException;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,26 +10,28 @@ final class PartVerification {
     /** Keeps a note small. Any one of them makes the part count as missing. */
     private static final int MOST_NOTED_PATHS = 1000;
 
+    private final StoreCatalog catalog;
     private final StoreSession store;
     private final StoredPlace place;
     private final String node;
     private final Queue<String> findings = new ConcurrentLinkedQueue<>();
     private final Queue<String> damagedPaths = new ConcurrentLinkedQueue<>();
 
-    PartVerification(StoreSession store, StoredPlace place, String node) {
-        this.store = store;
+    PartVerification(StoreCatalog catalog, StoredPlace place, String node) {
+        this.catalog = catalog;
+        this.store = catalog.store();
         this.place = place;
         this.node = node;
     }
 
     /** @param ownCluster a cluster writes nothing into the folder of another */
-    PartInStore run(String ownCluster) throws IOException {
-        PartInStore.Builder part = PartInStore.newBuilder().setNode(node);
+    VerifiedPart run(String ownCluster) throws IOException {
+        long bytes = 0;
         try {
-            SnapshotList list = place.readList(store, node);
-            part.setBytes(StoredPlace.bytesOf(list));
-            store.expect(part.getBytes());
-            store.forEach(StoredPlace.filesOf(list), this::read);
+            PartList list = catalog.readList(place, node);
+            bytes = list.files().bytes();
+            store.expect(bytes);
+            store.forEach(list.listedFiles(), this::read);
         } catch (StoreException failure) {
             found(failure);
         }
@@ -46,23 +42,23 @@ final class PartVerification {
             throw StoreException.missing("snapshot " + place.name() + " was removed meanwhile");
         }
         if (!place.clusterId().equals(ownCluster)) {
-            return part.setProblem(finding).build();
+            return new VerifiedPart(node, bytes, finding);
         }
         if (!findings.isEmpty()) {
-            return part.setProblem(noted(finding)).build();
+            return new VerifiedPart(node, bytes, noted(finding));
         }
         if (has(series, place.note(node))) {
             // An operator has put sound copies back.
             store.delete(place.note(node));
         }
-        return part.build();
+        return new VerifiedPart(node, bytes, "");
     }
 
     private boolean has(FolderContents series, String key) {
         return series.files().containsKey(key.substring(place.series().length() + 1));
     }
 
-    private void read(StoredPlace.ListedFile file) throws IOException {
+    private void read(PartList.ListedFile file) throws IOException {
         try {
             store.receive(place.file(node, file.path()), file.bytes(), file.crc32c(), (buffer, length) -> {});
         } catch (StoreException failure) {
@@ -73,7 +69,7 @@ final class PartVerification {
         }
     }
 
-    /** A store that does not answer shows no damage. */
+    /** Neither a store that does not answer nor an archived file shows damage. */
     private void found(StoreException failure) throws StoreException {
         if (!failure.isLoss()) {
             throw failure;
@@ -82,12 +78,11 @@ final class PartVerification {
     }
 
     private String noted(String finding) throws IOException {
-        DamageNote note = DamageNote.newBuilder()
-                .setFinding(finding)
-                .addAllPaths(damagedPaths.stream().limit(MOST_NOTED_PATHS).toList())
-                .build();
+        byte[] note = catalog.format()
+                .encodeDamageNote(
+                        finding, damagedPaths.stream().limit(MOST_NOTED_PATHS).toList());
         try {
-            store.write(place.note(node), CheckedJson.bytesOf(note));
+            store.write(place.note(node), note);
             return finding;
         } catch (StoreException failure) {
             return finding + ". The series goes on until a verification can note that, but " + failure.finding();

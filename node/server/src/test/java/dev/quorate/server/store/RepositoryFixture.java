@@ -1,20 +1,18 @@
-package dev.quorate.server.grpc.snapshot;
+package dev.quorate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.proto.admin.v1.SnapshotInStore;
-import dev.quorate.proto.admin.v1.StoreJobResult;
 import dev.quorate.proto.admin.v1.UploadTarget;
 import dev.quorate.proto.backup.v1.PartQuorum;
+import dev.quorate.proto.backup.v1.RunFile;
 import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.server.grpc.ProtoValues;
+import dev.quorate.server.grpc.snapshot.JsonSnapshotFormat;
 import dev.quorate.server.storage.snapshot.PartFolder;
 import dev.quorate.server.storage.snapshot.PartName;
-import dev.quorate.server.store.NodeStore;
-import dev.quorate.server.store.StoreSession;
-import dev.quorate.server.store.StoreSettings;
+import dev.quorate.server.store.SnapshotRepository.CommitOutcome;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -31,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store in a folder, and three members that upload the real files of an archived part to it, on any day. Two parts suffice. */
-abstract class ShelfFixture {
+abstract class RepositoryFixture {
     static final String OURS = "aaaaaaaa-0000-0000-0000-000000000000";
     static final String OTHER = "bbbbbbbb-0000-0000-0000-000000000000";
     static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -46,6 +44,8 @@ abstract class ShelfFixture {
     String cluster = OURS;
     long sentBytes;
 
+    SimulatedBucket bucket;
+
     private NodeStore store;
     private long ids;
 
@@ -53,21 +53,18 @@ abstract class ShelfFixture {
     void unpack() throws Exception {
         root = Files.createDirectory(folder.resolve("store"));
         part = unzip("format-1.zip").resolve("n1/data/snapshots/friday");
-        model = SnapshotCodec.readList(new PartFolder(part).lists().get(0));
-        store = storeIn(root);
+        model = CheckedJson.read(new PartFolder(part).lists().get(0), SnapshotList.newBuilder()).build();
+        bucket = new SimulatedBucket(root);
+        store = new NodeStore(settings(root), StoreSettings::bytesPerSecond, (settings, retries) -> bucket);
     }
 
     static NodeStore storeIn(Path root) {
-        return new NodeStore(
-                Optional.of(new StoreSettings(
-                        root.toString(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        1 << 30,
-                        1 << 30,
-                        Patience.LIMIT)),
-                StoreSettings::bytesPerSecond);
+        return new NodeStore(settings(root), StoreSettings::bytesPerSecond);
+    }
+
+    private static Optional<StoreSettings> settings(Path root) {
+        return Optional.of(new StoreSettings(
+                root.toString(), Optional.empty(), Optional.empty(), Optional.empty(), 1 << 30, 1 << 30, Patience.LIMIT));
     }
 
     Path unzip(String archive) throws Exception {
@@ -86,19 +83,28 @@ abstract class ShelfFixture {
         return store.session();
     }
 
-    ClusterShelf shelf() {
-        return new ClusterShelf(session(), cluster);
+    SnapshotRepository repository() {
+        return new SnapshotRepository(session(), JsonSnapshotFormat.INSTANCE, cluster);
+    }
+
+    StoreCatalog catalog() {
+        return new StoreCatalog(session(), JsonSnapshotFormat.INSTANCE);
+    }
+
+    long partBytes() {
+        return model.getTables().getBytes()
+                + model.getRunsList().stream().mapToLong(RunFile::getBytes).sum();
     }
 
     static Instant day(int number) {
         return Instant.parse("2031-01-01T03:00:00Z").plus(Duration.ofDays(number));
     }
 
-    UploadTarget prepare(String name, @Nullable Duration keep, int day) throws IOException {
+    UploadTarget begin(String name, @Nullable Duration keep, int day) throws IOException {
         return UploadTarget.newBuilder()
                 .setName(name)
                 .setId("%016x".formatted(++ids))
-                .setSeries(shelf().prepare(name, keep, day(day)))
+                .setSeries(repository().begin(name, keep, day(day)))
                 .build();
     }
 
@@ -119,18 +125,25 @@ abstract class ShelfFixture {
             Files.createLink(
                     part.resolve(name.tables()), part.resolve(model.getTables().getPath()));
             Files.write(part.resolve(name.list()), CheckedJson.bytesOf(list.build()));
-            sentBytes = new PartUpload(session(), shelf().seriesOf(target), name, part).run();
+            sentBytes = repository().upload(target.getSeries(), name, part);
         }
     }
 
+    CommitOutcome commit(UploadTarget target, boolean unsafe, int day) throws IOException {
+        return repository().commit(target.getSeries(), target.getName(), target.getId(), unsafe, day(day));
+    }
+
+    StoredPlace placeOf(UploadTarget target) {
+        return new StoredPlace(cluster + "/" + target.getSeries(), target.getName(), target.getId());
+    }
+
     StoredPlace store(String name, @Nullable Duration keep, int day, List<String> nodes) throws IOException {
-        UploadTarget target = prepare(name, keep, day);
+        UploadTarget target = begin(name, keep, day);
         upload(target, day, nodes);
-        StoreJobResult result = shelf().complete(target, nodes.size() < 2, day(day));
-        assertThat(result.hasSnapshot() && !result.hasPruningProblem())
-                .as("%s", result)
-                .isTrue();
-        return new StoredPlace(cluster + "/" + target.getSeries(), name, target.getId());
+        CommitOutcome outcome = commit(target, nodes.size() < 2, day);
+        assertThat(outcome.snapshot()).as("%s", outcome.parts().problems()).isPresent();
+        assertThat(outcome.pruningFailure()).isEmpty();
+        return placeOf(target);
     }
 
     /** With the fewest parts that suffice. */
@@ -138,12 +151,12 @@ abstract class ShelfFixture {
         return store("day" + day, TWO_WEEKS, day, NODES.subList(0, 2));
     }
 
-    List<SnapshotInStore> listed() throws IOException {
-        return new StoreCatalog(session()).listing().getSnapshotsList();
+    List<SnapshotEntry> listed() throws IOException {
+        return repository().list();
     }
 
     List<String> names() throws IOException {
-        return listed().stream().map(SnapshotInStore::getName).toList();
+        return listed().stream().map(SnapshotEntry::name).toList();
     }
 
     Path run(StoredPlace place, String node) {
@@ -151,7 +164,7 @@ abstract class ShelfFixture {
     }
 
     String verify(StoredPlace place, String node) throws IOException {
-        return new PartVerification(session(), place, node).run(cluster).getProblem();
+        return new PartVerification(catalog(), place, node).run(cluster).problem();
     }
 
     void assertSound(StoredPlace place) throws IOException {

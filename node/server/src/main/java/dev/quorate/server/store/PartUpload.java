@@ -1,18 +1,12 @@
-package dev.quorate.server.grpc.snapshot;
+package dev.quorate.server.store;
 
-import dev.quorate.proto.backup.v1.SnapshotList;
-import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.server.storage.snapshot.PartCheck;
 import dev.quorate.server.storage.snapshot.PartFiles;
 import dev.quorate.server.storage.snapshot.PartName;
-import dev.quorate.server.store.FolderContents;
-import dev.quorate.server.store.StoreException;
-import dev.quorate.server.store.StoreSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a node's finished part to its series. Each file is verified before it is sent, and the list goes last (rules.md B11). */
 final class PartUpload {
+    private final StoreCatalog catalog;
     private final StoreSession store;
     private final StoredSeries series;
     private final StoredPlace place;
@@ -29,8 +24,9 @@ final class PartUpload {
     private final Map<String, Integer> checksums = new ConcurrentHashMap<>();
     private final AtomicLong sentBytes = new AtomicLong();
 
-    PartUpload(StoreSession store, StoredSeries series, PartName name, Path folder) {
-        this.store = store;
+    PartUpload(StoreCatalog catalog, StoredSeries series, PartName name, Path folder) {
+        this.catalog = catalog;
+        this.store = catalog.store();
         this.series = series;
         this.place = new StoredPlace(series.folder(), name.snapshot(), name.id());
         this.node = name.node().toString();
@@ -39,17 +35,17 @@ final class PartUpload {
 
     /** Returns the bytes that the series did not have. */
     long run() throws IOException {
-        SnapshotList list = SnapshotCodec.readList(folder.resolve(place.listName(node)));
-        PartFiles files = SnapshotCodec.files(list);
+        PartList list = catalog.format().readList(folder.resolve(place.listName(node)));
+        PartFiles files = list.files();
         store.expect(files.bytes());
-        FolderContents present = place.contentsOf(store, node);
+        FolderContents present = catalog.contentsOf(place, node);
         recallChecksums();
         Map<String, PartFiles.LinkedRun> runs =
                 files.runs().stream().collect(Collectors.toMap(PartFiles.LinkedRun::path, run -> run));
-        store.forEach(StoredPlace.filesOf(list), file -> {
+        store.forEach(list.listedFiles(), file -> {
             PartFiles.LinkedRun run = runs.get(file.path());
-            // No name stands for two contents (rules.md B9).
-            boolean stored = present.has(file.path(), file.bytes());
+            // No name stands for two contents (rules.md B9). An archived run is sent again.
+            boolean stored = present.hasReadable(file.path(), file.bytes());
             if (run == null) {
                 requireSound(PartCheck.ofTables(folder, files.tables(), bytes -> store.noteActivity()));
             } else if (!stored || !checksums.containsKey(run.path())) {
@@ -62,9 +58,7 @@ final class PartUpload {
                 sentBytes.addAndGet(file.bytes());
             }
         });
-        SnapshotList.Builder summed = list.toBuilder();
-        summed.getRunsBuilderList().forEach(run -> run.setCrc32C(Objects.requireNonNull(checksums.get(run.getPath()))));
-        byte[] text = CheckedJson.bytesOf(summed.build());
+        byte[] text = list.withChecksums(checksums).encode();
         store.write(place.file(node, place.listName(node)), text);
         return sentBytes.get() + text.length;
     }
@@ -72,18 +66,17 @@ final class PartUpload {
     /** With those of its previous list, the node need not read the runs that the series has. */
     private void recallChecksums() throws IOException {
         Optional<StoredSeries.MarkedSnapshot> previous = series.snapshots().stream()
-                .filter(snapshot -> snapshot.marker().getPartsList().contains(node))
+                .filter(snapshot -> snapshot.marker().stream()
+                        .anyMatch(marker -> marker.parts().contains(node)))
                 .reduce((earlier, later) -> later);
         try {
             if (previous.isPresent()) {
-                previous.get()
-                        .place()
-                        .readList(store, node)
-                        .getRunsList()
-                        .forEach(run -> checksums.put(run.getPath(), run.getCrc32C()));
+                catalog.readList(previous.get().place(), node)
+                        .listedFiles()
+                        .forEach(file -> checksums.put(file.path(), file.crc32c()));
             }
         } catch (StoreException failure) {
-            if (!failure.isLoss()) {
+            if (!failure.isLoss() && !failure.isArchived()) {
                 throw failure;
             }
         }

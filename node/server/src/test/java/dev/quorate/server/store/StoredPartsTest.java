@@ -1,4 +1,4 @@
-package dev.quorate.server.grpc.snapshot;
+package dev.quorate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,14 +7,17 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.proto.admin.v1.RestoreClusterRequest;
-import dev.quorate.proto.admin.v1.SnapshotInStore;
 import dev.quorate.proto.admin.v1.UploadTarget;
 import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.backup.v1.SnapshotMember;
 import dev.quorate.proto.files.CheckedJson;
+import dev.quorate.server.grpc.snapshot.PlannedPart;
+import dev.quorate.server.grpc.snapshot.RestoreDraft;
+import dev.quorate.server.grpc.snapshot.RestoreFiles;
+import dev.quorate.server.grpc.snapshot.StoreCodec;
 import dev.quorate.server.storage.snapshot.PartCheck;
-import dev.quorate.server.store.StoreSession;
+import dev.quorate.server.store.SnapshotEntry.SnapshotState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Damaged and missing files on their way to the store, in it, and on their way back. */
-class StoredPartsTest extends ShelfFixture {
+class StoredPartsTest extends RepositoryFixture {
     private static final List<Newcomer> MACHINES = Stream.of("x", "y", "z")
             .map(host -> new Newcomer(
                     UUID.randomUUID().toString(),
@@ -50,19 +53,19 @@ class StoredPartsTest extends ShelfFixture {
     void aDamagedRunNeverBecomesVisible() throws IOException {
         Path run = part.resolve(model.getRuns(0).getPath());
         flip(run, Files.readString(run, StandardCharsets.ISO_8859_1).indexOf("key-"));
-        UploadTarget target = prepare("friday", null, 0);
+        UploadTarget target = begin("friday", null, 0);
 
         assertThatThrownBy(() -> upload(target, 0, NODES)).hasMessageContaining(run + " is damaged");
         try (Stream<Path> files = Files.walk(root)) {
             assertThat(files.map(Path::toString)).noneMatch(file -> file.matches(".*\\.(run|json|piece)"));
         }
-        assertThat(shelf().complete(target, true, day(0)).hasSnapshot()).isFalse();
+        assertThat(commit(target, true, 0).snapshot()).isEmpty();
     }
 
     @Test
     void aWrongByteInAnyFileIsFoundAndASoundCopyMendsIt() throws IOException {
         StoredPlace place = night(0);
-        for (String name : place.contentsOf(session(), "n1").files().keySet()) {
+        for (String name : catalog().contentsOf(place, "n1").files().keySet()) {
             Path file = root.resolve(place.file("n1", name));
             for (long offset : List.of(0L, Files.size(file) / 2, Files.size(file) - 1)) {
                 flip(file, offset);
@@ -70,9 +73,9 @@ class StoredPartsTest extends ShelfFixture {
                 flip(file, offset);
             }
         }
-        assertThat(listed().get(0).getState()).isEqualTo(SnapshotInStore.State.STATE_DAMAGED);
+        assertThat(listed().get(0).state()).isEqualTo(SnapshotState.DAMAGED);
         assertSound(place);
-        assertThat(listed().get(0).getState()).isEqualTo(SnapshotInStore.State.STATE_COMPLETE);
+        assertThat(listed().get(0).state()).isEqualTo(SnapshotState.COMPLETE);
     }
 
     @Test
@@ -83,7 +86,7 @@ class StoredPartsTest extends ShelfFixture {
         assertThat(verify(second, "n2")).contains("checksum");
 
         assertThat(night(2).series()).isNotEqualTo(second.series());
-        assertThat(listed().get(0).getState()).isEqualTo(SnapshotInStore.State.STATE_SUSPECT);
+        assertThat(listed().get(0).state()).isEqualTo(SnapshotState.SUSPECT);
         assertThat(plan(of("first")).getMembersList())
                 .extracting(SnapshotMember::getHasPart)
                 .containsExactly(true, false, true);
@@ -133,7 +136,8 @@ class StoredPartsTest extends ShelfFixture {
     @Test
     void noNameListOrLinkLeadsOutOfTheStore() throws IOException {
         StoredPlace place = night(0);
-        SnapshotList.Builder list = place.readList(session(), "n1").toBuilder();
+        SnapshotList.Builder list =
+                CheckedJson.read(root.resolve(place.file("n1", place.listName("n1"))), SnapshotList.newBuilder());
         list.getRunsBuilder(0).setPath("../../../../outside");
         Files.write(root.resolve(place.file("n1", place.listName("n1"))), CheckedJson.bytesOf(list.build()));
         Path outside = Files.move(root.resolve(place.file("n2", "runs")), folder.resolve("outside"));
@@ -142,11 +146,9 @@ class StoredPartsTest extends ShelfFixture {
         assertThat(verify(place, "n1")).contains("is not the name of a file of a snapshot");
         assertThat(verify(place, "n2")).contains("is a symbolic link");
         assertThatThrownBy(() -> session().list("../outside")).hasMessageContaining("is not a name within the store");
-        assertThatThrownBy(() -> shelf().seriesOf(UploadTarget.newBuilder()
-                        .setSeries("../" + OTHER)
-                        .build()))
+        assertThatThrownBy(() -> repository().commit("../" + OTHER, "day0", place.id(), false, day(0)))
                 .hasMessageContaining("is not the name of a series");
-        shelf().remove("day0");
+        repository().delete("day0");
         assertThat(outside).isNotEmptyDirectory();
     }
 
@@ -171,7 +173,7 @@ class StoredPartsTest extends ShelfFixture {
         RingState ring =
                 RestoreFiles.plan(archive.resolve("plan.json")).cluster().ring();
 
-        assertThat(new StoreCatalog(archived).listing().getSnapshotsList())
+        assertThat(StoreCodec.listing(archived).getSnapshotsList())
                 .extracting(snapshot -> snapshot.getKeptUntil().getSeconds())
                 .containsExactly(day(14).getEpochSecond(), 0L);
         assertThat(plan.getMembersList()).extracting(SnapshotMember::getHasPart).containsExactly(true, true, false);
