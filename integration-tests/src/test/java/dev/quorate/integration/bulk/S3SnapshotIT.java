@@ -157,6 +157,7 @@ final class S3SnapshotIT {
                         Optional.of(seaweed.endpoint()),
                         Optional.empty(),
                         Optional.of(new StoreSettings.AccessKey(Seaweed.KEY_ID, secret)),
+                        Optional.empty(),
                         1 << 30,
                         1 << 30,
                         Duration.ofMinutes(1))),

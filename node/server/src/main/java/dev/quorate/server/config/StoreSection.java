@@ -33,20 +33,22 @@ final class StoreSection {
         }
         Optional<StoreSettings.AccessKey> key =
                 keyId.isEmpty() ? Optional.empty() : Optional.of(new StoreSettings.AccessKey(keyId, keySecret));
+        Optional<String> kmsKeyId = section.value("kmsKeyId", Optional.empty(), text -> Optional.of(kmsKeyId(text)));
         StoreSettings settings = new StoreSettings(
                 location.orElse(""),
                 endpoint,
                 region,
                 key,
+                kmsKeyId,
                 section.size("bytesPerSecond", 128 << 20, LEAST_RATE, MOST_RATE),
                 section.size("restoreBytesPerSecond", 1 << 30, LEAST_RATE, MOST_RATE),
                 section.duration("timeout", Duration.ofSeconds(60), Duration.ofSeconds(1), Duration.ofHours(1)));
         section.end();
-        boolean needsS3 = endpoint.isPresent() || region.isPresent() || key.isPresent();
+        boolean needsS3 = endpoint.isPresent() || region.isPresent() || key.isPresent() || kmsKeyId.isPresent();
         if (needsS3 && !settings.isS3() && (location.isPresent() || !isSet(section, "store"))) {
             section.problem(
                     "store",
-                    "an endpoint, a region or an access key needs snapshots.store in the form s3://BUCKET/PREFIX");
+                    "an endpoint, a region, an access key or a KMS key needs snapshots.store in the form s3://BUCKET/PREFIX");
         }
         return location.map(given -> settings);
     }
@@ -83,6 +85,13 @@ final class StoreSection {
     private static String region(String text) {
         if (!text.matches("[A-Za-z0-9-]{1,63}")) {
             throw new IllegalArgumentException("'" + text + "' is not the name of a region, such as eu-west-1");
+        }
+        return text;
+    }
+
+    private static String kmsKeyId(String text) {
+        if (!text.matches("[!-~]{1,2048}")) {
+            throw new IllegalArgumentException("must be the id, alias or ARN of a key, without spaces");
         }
         return text;
     }

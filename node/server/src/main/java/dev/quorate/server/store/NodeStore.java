@@ -16,14 +16,17 @@ public final class NodeStore implements AutoCloseable {
 
     /** Opens the store that the settings name. */
     interface Connector {
-        ObjectStore connect(StoreSettings settings, StoreRetries retries) throws StoreException;
+        ObjectStore connect(StoreSettings settings) throws StoreException;
     }
 
     final AtomicLong sentBytes = new AtomicLong();
     final AtomicLong readBytes = new AtomicLong();
+    final AtomicLong repeated = new AtomicLong();
     final StoreRetries retries;
 
-    private final AtomicLong repeated = new AtomicLong();
+    /** Until the store has answered once, a failure is more likely a wrong setting than an outage. */
+    volatile boolean hasAnswered;
+
     private final AtomicLong paidUntilNanos = new AtomicLong(System.nanoTime());
     private final Optional<StoreSettings> settings;
     private final Connector connector;
@@ -39,12 +42,13 @@ public final class NodeStore implements AutoCloseable {
         this.settings = settings;
         this.connector = connector;
         this.bytesPerSecond = settings.map(rate::applyAsLong).orElse(Long.MAX_VALUE);
-        // With the default timeout, the pauses add up to 15 seconds.
-        this.retries = new StoreRetries(timeout().dividedBy(60), repeated::incrementAndGet);
+        this.retries = new StoreRetries(settings.map(StoreSettings::timeout).orElse(Duration.ofMinutes(1)));
     }
 
-    private static ObjectStore connect(StoreSettings settings, StoreRetries retries) throws StoreException {
-        return settings.isS3() ? S3Store.connect(settings, retries) : new FolderStore(Path.of(settings.location()));
+    private static ObjectStore connect(StoreSettings settings) throws StoreException {
+        return settings.isS3()
+                ? S3Store.connect(settings, System.getenv())
+                : new FolderStore(Path.of(settings.location()));
     }
 
     public void publish(Metrics metrics) {
@@ -68,17 +72,13 @@ public final class NodeStore implements AutoCloseable {
         return settings.map(StoreSettings::location).orElse("");
     }
 
-    Duration timeout() {
-        return settings.map(StoreSettings::timeout).orElse(Duration.ofMinutes(1));
-    }
-
     synchronized ObjectStore objects() throws StoreException {
         ObjectStore store = connected;
         if (store == null) {
             StoreSettings given = settings.orElseThrow(() -> StoreException.unavailable(
                     "it has no snapshot store",
                     "set snapshots.store in the configuration of each node, and restart it"));
-            store = connector.connect(given, retries);
+            store = connector.connect(given);
             connected = store;
         }
         return store;

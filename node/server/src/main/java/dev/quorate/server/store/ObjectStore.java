@@ -15,6 +15,21 @@ interface ObjectStore extends AutoCloseable {
         void pass(long bytes) throws StoreException;
     }
 
+    /** Decides about a request that has failed for a cause that may pass. */
+    interface RetryGate {
+        /**
+         * Waits before the next attempt, or returns false if there is none. It may throw to end the request.
+         *
+         * @param beganNanos the {@link System#nanoTime} of the first attempt
+         */
+        boolean awaitNext(int attempt, long beganNanos) throws StoreException;
+    }
+
+    /** The same store for one job, which repeats requests as the gate says. It shares this one's connections, and needs no closing. */
+    default ObjectStore retrying(RetryGate gate) {
+        return this;
+    }
+
     /** What lies directly in a folder, of which the top one is "". A folder that does not exist is empty. */
     FolderContents list(String folder) throws StoreException;
 

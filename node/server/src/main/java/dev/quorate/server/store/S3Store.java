@@ -1,91 +1,75 @@
 package dev.quorate.server.store;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.SocketTimeoutException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.ResponseInputStream;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
-/** A store in S3, or in a server that is compatible with it. No other class uses the AWS SDK, so only a node with such a store loads it. */
+/** A store in S3, or in a server that is compatible with it. Only the classes named S3 use the AWS SDK, so only a node with such a store loads it. */
 final class S3Store implements ObjectStore {
     /** A piece is read from its file while it is sent, so this bounds the time of a request and not the memory. */
     static final long PIECE_BYTES = 8 << 20;
 
     private static final int MOST_PIECES = 10_000;
-    private static final int BUFFER_BYTES = 128 << 10;
-    private static final Duration LONGEST_CONNECT = Duration.ofSeconds(10);
+    private static final int DIGEST_BUFFER_BYTES = 128 << 10;
 
     private final StoreSettings settings;
-    private final StoreRetries retries;
+    private final S3Client client;
+    private final S3Failures failures;
+    private final RetryGate retries;
     private final String bucket;
     private final String prefix;
-    private final S3Client client;
 
-    private S3Store(StoreSettings settings, StoreRetries retries, S3Client client) {
+    private S3Store(StoreSettings settings, S3Client client, S3Failures failures, RetryGate retries) {
         String[] names =
                 settings.location().substring(StoreSettings.S3.length()).split("/", 2);
         this.settings = settings;
+        this.client = client;
+        this.failures = failures;
         this.retries = retries;
         this.bucket = names[0];
         this.prefix = names.length == 1 ? "" : names[1] + "/";
-        this.client = client;
     }
 
-    static ObjectStore connect(StoreSettings settings, StoreRetries retries) throws StoreException {
-        S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .connectionTimeout(Collections.min(List.of(LONGEST_CONNECT, settings.timeout())))
-                        .socketTimeout(settings.timeout()))
-                // Many compatible stores refuse the checksums in trailers. The lists have one for each file.
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .overrideConfiguration(calls ->
-                        calls.apiCallAttemptTimeout(settings.timeout()).retryStrategy(AwsRetryStrategy.doNotRetry()));
-        settings.endpoint()
-                .ifPresent(endpoint ->
-                        builder.endpointOverride(endpoint).forcePathStyle(true).region(Region.US_EAST_1));
-        settings.region().ifPresent(region -> builder.region(Region.of(region)));
-        settings.accessKey()
-                .ifPresent(key -> builder.credentialsProvider(
-                        StaticCredentialsProvider.create(AwsBasicCredentials.create(key.id(), key.secret()))));
-        try {
-            return new S3Store(settings, retries, builder.build());
-        } catch (SdkException unusable) {
-            throw StoreException.unavailable(
-                    "it cannot use the store " + settings.location() + ": " + firstSentence(unusable),
-                    "set snapshots.region, or snapshots.endpoint for a store outside AWS");
-        }
+    /** @param environment has the proxy and the CA, under the names that Amazon's command line reads */
+    static ObjectStore connect(StoreSettings settings, Map<String, String> environment) throws StoreException {
+        Optional<HttpsProxy> proxy = settings.isHttps() ? HttpsProxy.of(environment) : Optional.empty();
+        URI target = settings.endpoint().orElse(URI.create("https://s3.amazonaws.com"));
+        return new S3Store(
+                settings,
+                S3Clients.create(settings, proxy, environment.getOrDefault(S3Clients.CA_BUNDLE, "")),
+                new S3Failures(settings, proxy.filter(given -> given.isUsedFor(target))),
+                (attempt, beganNanos) -> false);
+    }
+
+    @Override
+    public ObjectStore retrying(RetryGate gate) {
+        return new S3Store(settings, client, failures, gate);
     }
 
     @Override
@@ -158,7 +142,7 @@ final class S3Store implements ObjectStore {
 
     @Override
     public void put(String key, byte[] content) throws StoreException {
-        putWhole(key, RequestBody.fromBytes(content));
+        putWhole(key, RequestBody.fromBytes(content), base64(md5().digest(content)));
     }
 
     @Override
@@ -167,44 +151,63 @@ final class S3Store implements ObjectStore {
         if (bytes <= PIECE_BYTES) {
             gate.pass(bytes);
             try (FilePiece piece = new FilePiece(file, 0, bytes)) {
-                putWhole(key, piece.body());
+                putWhole(key, bodyOf(piece), md5Of(piece));
             }
         } else {
             putPieces(key, file, bytes, gate);
         }
     }
 
-    private void putWhole(String key, RequestBody body) throws StoreException {
-        call("write", key, () -> client.putObject(put -> put.bucket(bucket).key(prefix + key), body));
+    private void putWhole(String key, RequestBody body, String md5) throws StoreException {
+        call(
+                "write",
+                key,
+                () -> client.putObject(
+                        put -> {
+                            put.bucket(bucket).key(prefix + key).contentMD5(md5);
+                            settings.kmsKeyId()
+                                    .ifPresent(id -> put.serverSideEncryption(ServerSideEncryption.AWS_KMS)
+                                            .ssekmsKeyId(id));
+                        },
+                        body));
+    }
+
+    private String beginPieces(String key) throws StoreException {
+        return call(
+                        "write",
+                        key,
+                        () -> client.createMultipartUpload(create -> {
+                            create.bucket(bucket).key(prefix + key);
+                            settings.kmsKeyId()
+                                    .ifPresent(id -> create.serverSideEncryption(ServerSideEncryption.AWS_KMS)
+                                            .ssekmsKeyId(id));
+                        }))
+                .uploadId();
+    }
+
+    private CompletedPart putPiece(String key, String upload, int number, FilePiece piece) throws IOException {
+        UploadPartRequest request = UploadPartRequest.builder()
+                .bucket(bucket)
+                .key(prefix + key)
+                .uploadId(upload)
+                .partNumber(number)
+                .contentMD5(md5Of(piece))
+                .build();
+        String tag = call("write", key, () -> client.uploadPart(request, bodyOf(piece)))
+                .eTag();
+        return CompletedPart.builder().partNumber(number).eTag(tag).build();
     }
 
     private void putPieces(String key, Path file, long bytes, SendGate gate) throws IOException {
-        String upload = call(
-                        "write",
-                        key,
-                        () -> client.createMultipartUpload(
-                                create -> create.bucket(bucket).key(prefix + key)))
-                .uploadId();
+        String upload = beginPieces(key);
         try {
             long pieceBytes = Math.max(PIECE_BYTES, bytes / MOST_PIECES + 1);
             List<CompletedPart> sent = new ArrayList<>();
             for (long offset = 0; offset < bytes; offset += pieceBytes) {
-                int number = sent.size() + 1;
                 long length = Math.min(pieceBytes, bytes - offset);
                 gate.pass(length);
                 try (FilePiece piece = new FilePiece(file, offset, length)) {
-                    String tag = call(
-                                    "write",
-                                    key,
-                                    () -> client.uploadPart(
-                                            part -> part.bucket(bucket)
-                                                    .key(prefix + key)
-                                                    .uploadId(upload)
-                                                    .partNumber(number),
-                                            piece.body()))
-                            .eTag();
-                    sent.add(
-                            CompletedPart.builder().partNumber(number).eTag(tag).build());
+                    sent.add(putPiece(key, upload, sent.size() + 1, piece));
                 }
             }
             call(
@@ -230,47 +233,41 @@ final class S3Store implements ObjectStore {
                     abort -> abort.bucket(bucket).key(object).uploadId(upload));
             return true;
         } catch (AwsServiceException refused) {
-            if (codeOf(refused).equals("NoSuchUpload")) {
+            if (S3Failures.codeOf(refused).equals("NoSuchUpload")) {
                 return false;
             }
             throw refused;
         }
     }
 
-    /** A stretch of a file, which the SDK may read several times and does not always close. */
-    private static final class FilePiece implements AutoCloseable {
-        private final Path file;
-        private final long offset;
-        private final long bytes;
-        private @Nullable FileChannel channel;
+    private static RequestBody bodyOf(FilePiece piece) {
+        return RequestBody.fromContentProvider(piece::reopen, piece.bytes(), "application/octet-stream");
+    }
 
-        FilePiece(Path file, long offset, long bytes) {
-            this.file = file;
-            this.offset = offset;
-            this.bytes = bytes;
-        }
-
-        RequestBody body() {
-            return RequestBody.fromContentProvider(this::reopen, bytes, "application/octet-stream");
-        }
-
-        private InputStream reopen() {
-            try {
-                close();
-                channel = FileChannel.open(file).position(offset);
-                return new ExactStream(
-                        new BufferedInputStream(Channels.newInputStream(channel), BUFFER_BYTES), bytes, () -> {});
-            } catch (IOException unreadable) {
-                throw new UncheckedIOException(unreadable);
+    /** A bucket with Object Lock refuses a write without a checksum. Over HTTPS the body is not signed, so nothing else shows a change behind TLS. */
+    private static String md5Of(FilePiece piece) throws IOException {
+        MessageDigest md5 = md5();
+        byte[] buffer = new byte[DIGEST_BUFFER_BYTES];
+        try (InputStream content = piece.reopen()) {
+            for (int length; (length = content.read(buffer)) >= 0; ) {
+                md5.update(buffer, 0, length);
             }
+        } catch (UncheckedIOException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
         }
+        return base64(md5.digest());
+    }
 
-        @Override
-        public void close() throws IOException {
-            if (channel != null) {
-                channel.close();
-            }
+    private static MessageDigest md5() {
+        try {
+            return MessageDigest.getInstance("MD5");
+        } catch (NoSuchAlgorithmException absent) {
+            throw new IllegalStateException("this Java has no MD5, which writes to S3 need", absent);
         }
+    }
+
+    private static String base64(byte[] digest) {
+        return Base64.getEncoder().encodeToString(digest);
     }
 
     @Override
@@ -324,7 +321,7 @@ final class S3Store implements ObjectStore {
                     .uploads();
         } catch (AwsServiceException refused) {
             // The server of rclone answers so for a bucket that has had none.
-            if (codeOf(refused).equals("NoSuchUpload")) {
+            if (S3Failures.codeOf(refused).equals("NoSuchUpload")) {
                 return List.of();
             }
             throw refused;
@@ -332,84 +329,16 @@ final class S3Store implements ObjectStore {
     }
 
     private <T> T call(String verb, String key, Supplier<T> request) throws StoreException {
+        long beganNanos = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
             try {
                 return request.get();
             } catch (SdkException | UncheckedIOException failure) {
-                if (!mayPass(failure) || !retries.pauseAfter(attempt)) {
-                    throw translated(verb, settings.location() + "/" + key, failure);
+                if (!S3Failures.mayPass(failure) || !retries.awaitNext(attempt, beganNanos)) {
+                    throw failures.translated(verb, key, failure, attempt);
                 }
             }
         }
-    }
-
-    private static boolean mayPass(RuntimeException failure) {
-        return !(failure instanceof AwsServiceException answer)
-                || answer.statusCode() >= 500
-                || answer.isThrottlingException()
-                || answer.isClockSkewException()
-                || codeOf(answer).matches("RequestTimeout|InternalError");
-    }
-
-    /** The text of the store's answer is left out, since it may repeat the credentials. */
-    private StoreException translated(String verb, String address, RuntimeException failure) {
-        String task = "it cannot " + verb + " " + address
-                + settings.endpoint().map(endpoint -> " at " + endpoint).orElse("") + ": ";
-        if (failure instanceof AwsServiceException answer) {
-            String code = codeOf(answer);
-            if (code.equals("InvalidObjectState")) {
-                return StoreException.archived(address);
-            }
-            return code.equals("NoSuchKey")
-                    ? StoreException.missing(address + " is missing")
-                    : StoreException.unavailable(
-                            (task + "the store answers " + answer.statusCode() + " " + code).strip(),
-                            adviceFor(answer.statusCode(), code));
-        }
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        if (failure instanceof ApiCallAttemptTimeoutException || cause instanceof SocketTimeoutException) {
-            return StoreException.unavailable(
-                    task + StoreRetries.MOST_ATTEMPTS + " attempts have timed out, with snapshots.timeout at "
-                            + settings.timeout().toSeconds() + " s",
-                    StoreSession.WHEN_SLOW);
-        }
-        return String.valueOf(failure.getMessage()).contains("load credentials")
-                ? StoreException.unavailable(
-                        task + "the node has no credentials",
-                        "set snapshots.accessKeyId and snapshots.secretAccessKey, or give the machine or pod a role")
-                : StoreException.unavailable(
-                        task + cause.getClass().getSimpleName() + ": " + firstSentence(cause),
-                        "check snapshots.endpoint, and that the store runs and the node can reach it");
-    }
-
-    private static String adviceFor(int status, String code) {
-        if (status == 507 || code.matches(".*(Quota|StorageFull).*")) {
-            return StoreSession.WHEN_FULL;
-        }
-        if (code.equals("RequestTimeTooSkewed")) {
-            return "correct the node's clock";
-        }
-        return switch (status) {
-            case 401, 403 -> "check the node's credentials, and their rights in the bucket";
-            case 404 ->
-                code.equals("NoSuchUpload") ? "run the command again" : "create the bucket, or correct snapshots.store";
-            case 301, 307, 400 -> "check snapshots.region, snapshots.endpoint and the node's credentials";
-            default -> "check that the store is healthy and has room";
-        };
-    }
-
-    private static String codeOf(AwsServiceException answer) {
-        String code = answer.awsErrorDetails() == null
-                ? null
-                : answer.awsErrorDetails().errorCode();
-        return code != null && code.matches("[A-Za-z0-9.]{1,64}") ? code : "";
-    }
-
-    private static String firstSentence(Throwable failure) {
-        return String.valueOf(failure.getMessage()).split("\\. |\n| in the chain", 2)[0];
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,10 +52,16 @@ public final class StoreSession {
     private final AtomicLong totalBytes = new AtomicLong();
     private final AtomicReference<@Nullable StoreException> ended = new AtomicReference<>();
     private volatile boolean transferring;
+    private volatile boolean outlastsOutages;
     private volatile long activeAtNanos = System.nanoTime();
 
     StoreSession(NodeStore store) {
         this.store = store;
+    }
+
+    /** From here on, requests are repeated for as long as a store may need to restart. For jobs that are costly to begin again. */
+    public void outlastOutages() {
+        outlastsOutages = true;
     }
 
     /** Of a file or folder, for people. */
@@ -65,6 +72,7 @@ public final class StoreSession {
     /** Leaves out the names that no node writes. */
     public FolderContents list(String folder) throws StoreException {
         FolderContents contents = objects().list(folder.isEmpty() ? folder : plain(folder));
+        store.hasAnswered = true;
         contents.folders().removeIf(NAME.asMatchPredicate().negate());
         contents.files().keySet().removeIf(NAME.asMatchPredicate().negate());
         return contents;
@@ -113,6 +121,7 @@ public final class StoreSession {
     private long stream(String key, long mostBytes, ChunkSink sink) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long position = 0;
+        long progressNanos = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
             try (InputStream content = objects().open(plain(key), position)) {
                 for (int length; (length = fill(content, buffer)) > 0; attempt = 1) {
@@ -122,10 +131,11 @@ public final class StoreSession {
                     }
                     store.readBytes.addAndGet(length);
                     sink.accept(buffer, length);
+                    progressNanos = System.nanoTime();
                 }
                 return position;
             } catch (UncheckedIOException broken) {
-                if (!store.retries.pauseAfter(attempt)) {
+                if (!awaitNextAttempt(attempt, progressNanos)) {
                     throw StoreException.unavailable(
                             "it cannot read " + address(key) + " beyond byte " + position + ": " + broken.getMessage(),
                             WHEN_SLOW);
@@ -200,17 +210,36 @@ public final class StoreSession {
 
     private ObjectStore objects() throws StoreException {
         requireRunning();
-        return store.objects();
+        return store.objects().retrying(this::awaitNextAttempt);
+    }
+
+    /** A cancelled job repeats nothing. Its late write or deletion could meet the work of the next command. */
+    private boolean awaitNextAttempt(int attempt, long beganNanos) throws StoreException {
+        Optional<Duration> pause = store.retries.pauseAfter(
+                attempt,
+                Duration.ofNanos(System.nanoTime() - beganNanos),
+                outlastsOutages && store.hasAnswered,
+                ThreadLocalRandom.current().nextDouble());
+        if (pause.isEmpty() || Thread.currentThread().isInterrupted()) {
+            return false;
+        }
+        waitUntil(System.nanoTime() + pause.get().toNanos());
+        store.repeated.incrementAndGet();
+        return true;
+    }
+
+    private void waitUntil(long dueNanos) throws StoreException {
+        requireRunning();
+        for (long nanos; (nanos = dueNanos - System.nanoTime()) > 0; ) {
+            LockSupport.parkNanos(Math.min(nanos, LONGEST_PAUSE_NANOS));
+            requireRunning();
+        }
     }
 
     private void pace(long bytes) throws StoreException {
         requireRunning();
-        long dueNanos = store.book(bytes);
         try {
-            for (long nanos; (nanos = dueNanos - System.nanoTime()) > 0; ) {
-                LockSupport.parkNanos(Math.min(nanos, LONGEST_PAUSE_NANOS));
-                requireRunning();
-            }
+            waitUntil(store.book(bytes));
         } catch (StoreException cancelled) {
             store.refund(bytes);
             throw cancelled;
@@ -239,7 +268,7 @@ public final class StoreSession {
 
     /** A failure if a step has lasted longer than all its attempts may. No timeout ends a call to a mount that hangs. */
     public Optional<StoreException> stall() {
-        Duration limit = store.timeout().multipliedBy(StoreRetries.MOST_ATTEMPTS + 2);
+        Duration limit = store.retries.stallLimit();
         return System.nanoTime() - activeAtNanos < limit.toNanos()
                 ? Optional.empty()
                 : Optional.of(StoreException.unavailable(

@@ -9,6 +9,7 @@ import java.util.Optional;
  *
  * @param location an absolute folder, or {@code s3://BUCKET/PREFIX}; without a slash at its end
  * @param accessKey empty if the AWS SDK finds the credentials
+ * @param kmsKeyId with which S3 encrypts each file; empty for the default of the bucket
  * @param timeout of one request
  */
 public record StoreSettings(
@@ -16,6 +17,7 @@ public record StoreSettings(
         Optional<URI> endpoint,
         Optional<String> region,
         Optional<AccessKey> accessKey,
+        Optional<String> kmsKeyId,
         long bytesPerSecond,
         long restoreBytesPerSecond,
         Duration timeout) {
@@ -27,6 +29,11 @@ public record StoreSettings(
         public String toString() {
             return "***";
         }
+    }
+
+    /** For a store in S3. Amazon's own endpoints all use TLS. */
+    boolean isHttps() {
+        return endpoint.map(address -> "https".equals(address.getScheme())).orElse(true);
     }
 
     public boolean isS3() {

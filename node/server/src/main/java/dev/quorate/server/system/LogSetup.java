@@ -50,8 +50,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.addAppender(appender);
         context.getLogger("io.grpc").setLevel(Level.WARN);
         context.getLogger("io.netty").setLevel(Level.WARN);
-        // Its debug lines have the headers of requests, with the token of a session.
+        // The debug lines of the S3 client have the headers of requests, with the token of a session, and the stored
+        // values.
         context.getLogger("software.amazon").setLevel(Level.ERROR);
+        context.getLogger("org.apache.hc").setLevel(Level.ERROR);
         EscalatedErrors errors = new EscalatedErrors();
         errors.setContext(context);
         errors.start();

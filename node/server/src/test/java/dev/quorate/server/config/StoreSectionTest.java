@@ -41,6 +41,14 @@ class StoreSectionTest {
         assertThat(read("").snapshots()).isEmpty();
     }
 
+    @Test
+    void readsAndShowsTheKmsKey() throws Exception {
+        NodeSettings settings = read("store: s3://backups, kmsKeyId: alias/backups");
+
+        assertThat(settings.snapshots().orElseThrow().kmsKeyId()).contains("alias/backups");
+        assertThat(ConfigText.effective(settings)).contains("kmsKeyId: 'alias/backups'");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -52,6 +60,8 @@ class StoreSectionTest {
                 "store: s3://backups, endpoint: http://id:" + SECRET + "@localhost|without a user",
                 "store: s3://backups, endpoint: localhost:9000|must be https://",
                 "store: s3://backups, secretAccessKey: " + SECRET + "|set both",
+                "store: s3://backups, kmsKeyId: two words|id, alias or ARN",
+                "store: backups, kmsKeyId: alias/backups|needs snapshots.store in the form",
                 "store: backups, region: eu-west-1|needs snapshots.store in the form"
             })
     void refusesWithoutRepeatingASecret(String section, String words) {

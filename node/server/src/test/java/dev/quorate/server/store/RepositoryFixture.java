@@ -53,9 +53,10 @@ abstract class RepositoryFixture {
     void unpack() throws Exception {
         root = Files.createDirectory(folder.resolve("store"));
         part = unzip("format-1.zip").resolve("n1/data/snapshots/friday");
-        model = CheckedJson.read(new PartFolder(part).lists().get(0), SnapshotList.newBuilder()).build();
+        model = CheckedJson.read(new PartFolder(part).lists().get(0), SnapshotList.newBuilder())
+                .build();
         bucket = new SimulatedBucket(root);
-        store = new NodeStore(settings(root), StoreSettings::bytesPerSecond, (settings, retries) -> bucket);
+        store = new NodeStore(settings(root), StoreSettings::bytesPerSecond, settings -> bucket);
     }
 
     static NodeStore storeIn(Path root) {
@@ -64,7 +65,14 @@ abstract class RepositoryFixture {
 
     private static Optional<StoreSettings> settings(Path root) {
         return Optional.of(new StoreSettings(
-                root.toString(), Optional.empty(), Optional.empty(), Optional.empty(), 1 << 30, 1 << 30, Patience.LIMIT));
+                root.toString(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                1 << 30,
+                1 << 30,
+                Patience.LIMIT));
     }
 
     Path unzip(String archive) throws Exception {

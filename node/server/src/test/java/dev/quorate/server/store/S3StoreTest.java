@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -18,12 +19,20 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,15 +60,26 @@ class S3StoreTest {
         server.stop(0);
     }
 
-    private static StoreSettings settings(int port, Duration timeout) {
+    static StoreSettings settings(String endpoint, Duration timeout, Optional<String> kmsKeyId) {
         return new StoreSettings(
                 "s3://backups/quorate",
-                Optional.of(URI.create("http://127.0.0.1:" + port)),
+                Optional.of(URI.create(endpoint)),
                 Optional.empty(),
                 Optional.of(new StoreSettings.AccessKey("id", SECRET)),
+                kmsKeyId,
                 1 << 30,
                 1 << 30,
                 timeout);
+    }
+
+    private static StoreSettings settings(int port, Duration timeout) {
+        return settings("http://127.0.0.1:" + port, timeout, Optional.empty());
+    }
+
+    /** It makes five attempts, without pauses. */
+    private ObjectStore connect(StoreSettings settings) throws StoreException {
+        return S3Store.connect(settings, Map.of())
+                .retrying((attempt, beganNanos) -> attempt < 5 && repeated.incrementAndGet() > 0);
     }
 
     private StoreSettings served(HttpHandler handler) {
@@ -68,8 +88,7 @@ class S3StoreTest {
     }
 
     private void assertPutFails(StoreSettings settings, Path file, String... words) throws StoreException {
-        try (ObjectStore store =
-                S3Store.connect(settings, new StoreRetries(Duration.ZERO, repeated::incrementAndGet))) {
+        try (ObjectStore store = connect(settings)) {
             assertThatThrownBy(() -> store.put("file", file, bytes -> {}))
                     .isInstanceOfSatisfying(
                             StoreException.class,
@@ -90,12 +109,20 @@ class S3StoreTest {
         }
     }
 
+    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        answer(exchange, status, body, body.length);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "403, SignatureDoesNotMatch, credentials, 0",
         "404, NoSuchBucket, create the bucket, 0",
         "403, QuotaExceeded, the store is full, 0",
-        "507, XMinioStorageFull, the store is full, 4",
+        "507, XMinioStorageFull, the store is full, 0",
+        "403, AccessDenied, needs snapshots.kmsKeyId, 0",
+        "400, KMS.NotFoundException, the key of snapshots.kmsKeyId, 0",
+        "400, BadDigest, changed on its way, 4",
         "503, SlowDown, healthy, 4"
     })
     void namesTheCauseAndTheNextStep(int status, String code, String advice, int repetitions, @TempDir Path folder)
@@ -119,7 +146,7 @@ class S3StoreTest {
             answer(exchange, 404, error, error.length);
         });
 
-        try (ObjectStore store = S3Store.connect(settings, new StoreRetries(Duration.ZERO, () -> {}))) {
+        try (ObjectStore store = connect(settings)) {
             assertThatCode(() -> store.removePieces("cluster")).doesNotThrowAnyException();
             code.set("NoSuchBucket");
             assertThatThrownBy(() -> store.removePieces("cluster")).hasMessageContaining("create the bucket");
@@ -137,6 +164,116 @@ class S3StoreTest {
                     "timed out",
                     "raise snapshots.timeout");
         }
+    }
+
+    @Test
+    void eachFileAndPieceHasItsMd5AndEachObjectTheKmsKey(@TempDir Path folder) throws Exception {
+        byte[] content = new byte[(int) S3Store.PIECE_BYTES + 7];
+        new Random(1).nextBytes(content);
+        List<String> writes = new CopyOnWriteArrayList<>();
+        server.createContext("/", exchange -> {
+            Headers headers = exchange.getRequestHeaders();
+            writes.add(headers.getFirst("Content-MD5") + " " + headers.getFirst("x-amz-server-side-encryption") + " "
+                    + headers.getFirst("x-amz-server-side-encryption-aws-kms-key-id"));
+            answer(exchange, 200, "<Result><UploadId>1</UploadId></Result>");
+        });
+        String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+
+        try (ObjectStore store = connect(settings(endpoint, Patience.LIMIT, Optional.of("alias/backups")))) {
+            store.put("marker", Arrays.copyOf(content, 3));
+            store.put("small", Files.write(folder.resolve("small"), Arrays.copyOf(content, 5)), bytes -> {});
+            store.put("large", Files.write(folder.resolve("large"), content), bytes -> {});
+        }
+        assertThat(writes)
+                .containsExactly(
+                        md5(content, 0, 3) + " aws:kms alias/backups",
+                        md5(content, 0, 5) + " aws:kms alias/backups",
+                        "null aws:kms alias/backups",
+                        md5(content, 0, content.length - 7) + " null null",
+                        md5(content, content.length - 7, content.length) + " null null",
+                        "null null null");
+    }
+
+    private static String md5(byte[] content, int from, int to) throws NoSuchAlgorithmException {
+        return Base64.getEncoder()
+                .encodeToString(MessageDigest.getInstance("MD5").digest(Arrays.copyOfRange(content, from, to)));
+    }
+
+    @Test
+    void namesTheCauseOfARefusalThatComesBeforeTheBody(@TempDir Path folder) throws Exception {
+        String error = "<Error><Code>XMinioAdminBucketQuotaExceeded</Code></Error>";
+        try (EarlyAnswers full = new EarlyAnswers(head -> "400 Bad Request", error)) {
+            assertPutFails(
+                    settings(full.port(), Patience.LIMIT),
+                    Files.write(folder.resolve("run"), new byte[(int) S3Store.PIECE_BYTES]),
+                    "QuotaExceeded",
+                    "the store is full");
+        }
+    }
+
+    @Test
+    void tellsArchivedFilesFromOthers() throws IOException {
+        String listing = Stream.of("STANDARD", "GLACIER", "GLACIER_IR", "DEEP_ARCHIVE")
+                .map(kind -> "<Contents><Key>quorate/runs/" + kind + "</Key><Size>1</Size><StorageClass>" + kind
+                        + "</StorageClass></Contents>")
+                .collect(Collectors.joining("", "<ListBucketResult>", "</ListBucketResult>"));
+        StoreSettings settings = served(exchange -> {
+            boolean lists = exchange.getRequestURI().getQuery() != null;
+            answer(exchange, lists ? 200 : 403, lists ? listing : "<Error><Code>InvalidObjectState</Code></Error>");
+        });
+
+        try (ObjectStore store = connect(settings)) {
+            assertThat(store.list("runs").archived()).containsExactly("DEEP_ARCHIVE", "GLACIER");
+            assertThatThrownBy(() -> store.open("runs/GLACIER", 0))
+                    .isInstanceOfSatisfying(
+                            StoreException.class,
+                            failure -> assertThat(failure.isArchived()).isTrue());
+        }
+    }
+
+    @Test
+    void looksForAFileBeyondPagesThatHaveOnlyFolders() throws IOException {
+        StoreSettings settings = served(exchange -> answer(
+                exchange,
+                200,
+                "<ListBucketResult>"
+                        + (exchange.getRequestURI().getQuery().contains("continuation-token=more")
+                                ? "<Contents><Key>quorate/series/n1/runs/1.run</Key></Contents>"
+                                : "<IsTruncated>true</IsTruncated><NextContinuationToken>more</NextContinuationToken>"
+                                        + "<Contents><Key>quorate/series/n1/</Key></Contents>")
+                        + "</ListBucketResult>"));
+
+        try (ObjectStore store = connect(settings)) {
+            assertThat(store.hasFileBelow("series", "1.run"::equals)).isTrue();
+            assertThat(store.hasFileBelow("series", "n1"::equals)).isFalse();
+        }
+    }
+
+    @Test
+    void aListingThatCannotBeContinuedIsAnError() throws IOException {
+        StoreSettings settings = served(exchange ->
+                answer(exchange, 200, "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>"));
+
+        try (ObjectStore store = connect(settings)) {
+            assertThatThrownBy(() -> store.list("series")).hasMessageContaining("lists only a part");
+        }
+    }
+
+    @Test
+    void aCancelledJobRepeatsNoDeletion() {
+        AtomicInteger requests = new AtomicInteger();
+        AtomicReference<StoreSession> session = new AtomicReference<>();
+        StoreSettings settings = served(exchange -> {
+            requests.incrementAndGet();
+            session.get().cancel(StoreException.unavailable("it was cancelled", "run it again"));
+            answer(exchange, 503, "<Error><Code>SlowDown</Code></Error>");
+        });
+
+        try (NodeStore store = new NodeStore(Optional.of(settings), StoreSettings::bytesPerSecond)) {
+            session.set(store.session());
+            assertThatThrownBy(() -> session.get().delete("marker")).hasMessageContaining("was cancelled");
+        }
+        assertThat(requests).hasValue(1);
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A folder that behaves like a bucket with an archive class or with versions, once a test asks for that. */
@@ -21,11 +22,18 @@ final class SimulatedBucket implements ObjectStore {
     volatile boolean listsDeletedFolders;
     volatile Hook onDelete = key -> {};
     volatile Hook onOpen = key -> {};
+    volatile Consumer<RetryGate> onRetrying = gate -> {};
 
     private final FolderStore files;
 
     SimulatedBucket(Path root) {
         files = new FolderStore(root);
+    }
+
+    @Override
+    public ObjectStore retrying(RetryGate gate) {
+        onRetrying.accept(gate);
+        return this;
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,18 +20,20 @@ class StoreSessionTest {
     @TempDir
     Path folder;
 
+    private Optional<StoreSettings> settings(long bytesPerSecond, Duration timeout) {
+        return Optional.of(new StoreSettings(
+                folder.toString(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                bytesPerSecond,
+                1,
+                timeout));
+    }
+
     private StoreSession session(long bytesPerSecond, Duration timeout) {
-        return new NodeStore(
-                        Optional.of(new StoreSettings(
-                                folder.toString(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                bytesPerSecond,
-                                1,
-                                timeout)),
-                        StoreSettings::bytesPerSecond)
-                .session();
+        return new NodeStore(settings(bytesPerSecond, timeout), StoreSettings::bytesPerSecond).session();
     }
 
     @Test
@@ -52,6 +55,27 @@ class StoreSessionTest {
         assertThatThrownBy(() -> session.forEach(List.of("slow", "../wrong"), key -> session.send(key, file)))
                 .hasMessageContaining("../wrong");
         assertThat(FileTree.sizes(folder)).hasSize(1);
+    }
+
+    @Test
+    void aLongJobOutlastsAnOutageOnlyOfAStoreThatHasAnsweredBefore() throws IOException {
+        AtomicReference<ObjectStore.RetryGate> gate = new AtomicReference<>();
+        SimulatedBucket bucket = new SimulatedBucket(folder);
+        bucket.onRetrying = gate::set;
+        NodeStore store =
+                new NodeStore(settings(1, Duration.ofSeconds(1)), StoreSettings::bytesPerSecond, settings -> bucket);
+        // A request that begins in the future has all its time left, however slow the machine is.
+        long beganNanos = System.nanoTime() + Patience.LIMIT.toNanos();
+        StoreSession job = store.session();
+        job.outlastOutages();
+
+        job.delete("file");
+        assertThat(gate.get().awaitNext(StoreRetries.MIN_ATTEMPTS, beganNanos)).isFalse();
+        job.list("");
+        assertThat(gate.get().awaitNext(StoreRetries.MIN_ATTEMPTS, beganNanos)).isTrue();
+        store.session().list("");
+        assertThat(gate.get().awaitNext(StoreRetries.MIN_ATTEMPTS, beganNanos)).isFalse();
+        assertThat(store.repeated).hasValue(1);
     }
 
     @Test

@@ -155,6 +155,9 @@ public final class SnapshotStoreGrpcService extends SnapshotStoreServiceGrpc.Sna
 
     /** On the thread of the job. */
     private StoreJobResult work(StartStoreJobRequest request, StoreSession session) throws IOException {
+        if (!request.hasList()) {
+            session.outlastOutages();
+        }
         SnapshotRepository repository =
                 new SnapshotRepository(session, JsonSnapshotFormat.INSTANCE, cluster.clusterId());
         StoreJobResult.Builder result = StoreJobResult.newBuilder();
@@ -189,8 +192,8 @@ public final class SnapshotStoreGrpcService extends SnapshotStoreServiceGrpc.Sna
     private static StoreJobResult commit(SnapshotRepository repository, StartStoreJobRequest.CompleteJob job)
             throws IOException {
         UploadTarget target = job.getTarget();
-        return StoreCodec.result(
-                repository.commit(target.getSeries(), target.getName(), target.getId(), job.getUnsafe(), Instant.now()));
+        return StoreCodec.result(repository.commit(
+                target.getSeries(), target.getName(), target.getId(), job.getUnsafe(), Instant.now()));
     }
 
     private static StoreJobResult inspect(SnapshotRepository repository, StartStoreJobRequest.PartsJob job)
