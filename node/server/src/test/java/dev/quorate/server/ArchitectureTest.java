@@ -121,13 +121,13 @@ class ArchitectureTest {
 
     /** So a node without a store in S3 loads none of it. */
     @Test
-    void onlyOneClassUsesTheAwsSdk() {
+    void onlyTheS3AdapterUsesTheAwsSdk() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.S3Store(\\$.*)?")
+                .haveNameNotMatching(".*\\.store\\.S3(Store|Clients|Failures)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("software.amazon..")
+                .resideInAnyPackage("software.amazon..", "org.apache.hc..")
                 .check(CLASSES);
     }
 

@@ -303,6 +303,7 @@ public final class ConfigText {
             line("  accessKeyId: \"" + SECRET + "\"");
             line("  secretAccessKey: \"" + SECRET + "\"");
         }
+        store.kmsKeyId().ifPresent(key -> line("  kmsKeyId: " + quoted(key)));
         line("  bytesPerSecond: " + Quantities.writeSize(store.bytesPerSecond()));
         line("  restoreBytesPerSecond: " + Quantities.writeSize(store.restoreBytesPerSecond()));
         line("  timeout: " + Quantities.write(store.timeout()));
