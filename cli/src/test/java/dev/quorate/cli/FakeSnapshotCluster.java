@@ -8,10 +8,13 @@ import dev.quorate.proto.admin.v1.BeginSnapshotResponse;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.FinishSnapshotRequest;
 import dev.quorate.proto.admin.v1.FinishSnapshotResponse;
+import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.ListSnapshotsRequest;
 import dev.quorate.proto.admin.v1.ListSnapshotsResponse;
+import dev.quorate.proto.admin.v1.ListStoredSnapshotsRequest;
+import dev.quorate.proto.admin.v1.ListStoredSnapshotsResponse;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.PartReport;
 import dev.quorate.proto.admin.v1.RemoveSnapshotRequest;
@@ -23,6 +26,7 @@ import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -49,7 +53,8 @@ final class FakeSnapshotCluster implements AutoCloseable {
     /** The moves in the next answers about the cluster; the last number stays. */
     final Deque<Integer> moves = new ConcurrentLinkedDeque<>(List.of(0));
 
-    private final Server seed = start(FakeServers.onAnyPort().addService(new Topologies()));
+    private final Server seed =
+            start(FakeServers.onAnyPort().addService(new Topologies()).addService(new Bootstrapped()));
 
     Node node(int number) {
         return nodes.get(number - 1);
@@ -73,7 +78,7 @@ final class FakeSnapshotCluster implements AutoCloseable {
         }
     }
 
-    private static <T> void reply(StreamObserver<T> observer, T answer) {
+    static <T> void reply(StreamObserver<T> observer, T answer) {
         observer.onNext(answer);
         observer.onCompleted();
     }
@@ -91,6 +96,14 @@ final class FakeSnapshotCluster implements AutoCloseable {
             reply(
                     observer,
                     GetTopologyResponse.newBuilder().setTopology(topology).build());
+        }
+    }
+
+    private static final class Bootstrapped extends FoundingServiceGrpc.FoundingServiceImplBase {
+        @Override
+        public void listStoredSnapshots(
+                ListStoredSnapshotsRequest request, StreamObserver<ListStoredSnapshotsResponse> observer) {
+            observer.onError(FakeNode.refusal(Status.Code.FAILED_PRECONDITION, "ALREADY_FOUNDED", "it is a member"));
         }
     }
 
@@ -143,6 +156,10 @@ final class FakeSnapshotCluster implements AutoCloseable {
 
         void stop() throws InterruptedException {
             server.shutdownNow().awaitTermination();
+        }
+
+        void serve(BindableService service) {
+            services.addService(service);
         }
 
         void runFormerRelease() {

@@ -12,7 +12,7 @@ import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.ListSnapshotsResponse;
-import dev.quorate.proto.admin.v1.StartStoreJobRequest;
+import dev.quorate.proto.admin.v1.SnapshotInStore;
 import dev.quorate.proto.admin.v1.StoreListing;
 import dev.quorate.proto.admin.v1.StoredSnapshot;
 import java.time.Instant;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
                     + " name this one; none if the snapshot was taken without the node; or unknown if the node does not answer."
                     + " Exits with 9 if a node does not answer.",
             "",
-            "With --stored, STATE is complete; unsafe if it was stored with too few parts; damaged if 'snapshot verify' has found that; suspect if it may share a damaged file; or incomplete. NODES is how many its restore needs.",
+            "With --stored, STATE is complete; unsafe if it was stored with too few parts; damaged if 'snapshot verify' has found that; suspect if it may share a damaged file; archived if its files must be thawed first; or incomplete. NODES is how many its restore needs.",
             "",
             "Examples:",
             "  kvctl snapshot ls",
@@ -93,11 +93,7 @@ final class SnapshotLsCommand extends KvctlCommand {
                 .orElse(null);
         if (listing == null) {
             try (StoreNodes nodes = StoreNodes.of(options(), this::say)) {
-                listing = nodes.onAny(
-                                StartStoreJobRequest.newBuilder()
-                                        .setList(StartStoreJobRequest.ListJob.getDefaultInstance()),
-                                "the store cannot be listed")
-                        .getListing();
+                listing = nodes.listing();
             }
         }
         if (options().json()) {
@@ -107,6 +103,12 @@ final class SnapshotLsCommand extends KvctlCommand {
         } else {
             print(StoredSnapshots.table(listing));
         }
+        listing.getSnapshotsList().stream()
+                .filter(snapshot -> snapshot.getState() == SnapshotInStore.State.STATE_ARCHIVED)
+                .map(SnapshotInStore::getLocation)
+                .distinct()
+                .forEach(series -> say("warning: the store has archived files in " + series
+                        + ". Thaw them before a restore. Pruning leaves this series alone"));
     }
 
     private static List<Line> linesOf(

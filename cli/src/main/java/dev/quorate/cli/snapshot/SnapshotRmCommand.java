@@ -29,6 +29,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Exits with 9 if a node does not answer. That node keeps its part until you run the command again.",
             "",
+            "With --stored, a name that fits both an incomplete upload and a complete snapshot deletes only the incomplete upload.",
+            "",
             "Examples:",
             "  kvctl snapshot rm friday",
             "  kvctl snapshot rm --stored friday"
@@ -98,13 +100,19 @@ final class SnapshotRmCommand extends KvctlCommand {
         try (SignalAsInterrupt ignored = new SignalAsInterrupt();
                 StoreNodes nodes = StoreNodes.of(options(), this::say)) {
             nodes.reserve(PATIENCE);
-            SnapshotInStore removed = nodes.onAny(
-                            StartStoreJobRequest.newBuilder().setRemove(name), "snapshot " + name + " was not removed")
+            // After an incomplete upload has gone, the same job would delete the complete snapshot of that name.
+            SnapshotInStore removed = nodes.atMostOnce(
+                            StartStoreJobRequest.newBuilder().setRemove(name),
+                            "snapshot " + name + " was not removed",
+                            "the removal of " + name
+                                    + " was not confirmed, so see 'kvctl snapshot ls --stored' before you repeat it")
                     .getSnapshot();
             if (options().json()) {
                 printJson(StoredSnapshots.json(removed));
             } else {
-                printLine("removed snapshot " + removed.getName() + " from " + removed.getLocation());
+                boolean incomplete = removed.getState() == SnapshotInStore.State.STATE_INCOMPLETE;
+                printLine("removed " + (incomplete ? "the incomplete upload " : "snapshot ") + removed.getName()
+                        + " from " + removed.getLocation());
             }
         }
     }

@@ -12,6 +12,7 @@ import dev.quorate.proto.admin.v1.AwaitStoreJobResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.StartStoreJobRequest;
 import dev.quorate.proto.admin.v1.StoreJobResult;
+import dev.quorate.proto.admin.v1.StoreListing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -116,13 +117,44 @@ final class StoreNodes implements AutoCloseable {
      */
     StoreJobResult onAny(Collection<String> members, StartStoreJobRequest.Builder job, String otherwise)
             throws InterruptedException {
+        return firstSuccess(members, job, otherwise).getValue();
+    }
+
+    StoreListing listing() throws InterruptedException {
+        return onAny(listJob(), "the store cannot be listed").getListing();
+    }
+
+    /**
+     * Runs the job on the first member that can list the store, and on no other.
+     *
+     * @param ifUnknown begins the message in place of {@code otherwise} if the job may have done its work
+     */
+    StoreJobResult atMostOnce(StartStoreJobRequest.Builder job, String otherwise, String ifUnknown)
+            throws InterruptedException {
+        String member = firstSuccess(nodes.keySet(), listJob(), otherwise).getKey();
+        Outcomes<StoreJobResult> outcome = onEach(List.of(member), "read", any -> job);
+        CommandFailure failure = outcome.failures.get(member);
+        if (failure != null) {
+            boolean unknown = failure.exitCode() == ExitCode.UNAVAILABLE || failure.getCause() != null;
+            throw failure(failure.exitCode(), unknown ? ifUnknown : otherwise, outcome.failures);
+        }
+        return Objects.requireNonNull(outcome.results.get(member));
+    }
+
+    private static StartStoreJobRequest.Builder listJob() {
+        return StartStoreJobRequest.newBuilder().setList(StartStoreJobRequest.ListJob.getDefaultInstance());
+    }
+
+    private Map.Entry<String, StoreJobResult> firstSuccess(
+            Collection<String> members, StartStoreJobRequest.Builder job, String otherwise)
+            throws InterruptedException {
         SortedMap<String, CommandFailure> failures = SnapshotNames.byNode();
         int storeFailures = 0;
         for (String id : members) {
             Outcomes<StoreJobResult> outcome = onEach(List.of(id), "read", any -> job);
             CommandFailure failure = outcome.failures.get(id);
             if (failure == null) {
-                return Objects.requireNonNull(outcome.results.get(id));
+                return Map.entry(id, Objects.requireNonNull(outcome.results.get(id)));
             }
             failures.put(id, failure);
             // A node's own report has no cause.
