@@ -63,6 +63,13 @@ users: {}
 snapshots:
   # s3://BUCKET/PREFIX. Its endpoint and region belong into nodes.config.snapshots.
   store: ""
+  # The id, alias or ARN of the KMS key, for a bucket whose policy demands the encryption header.
+  kmsKeyId: ""
+  # The PEM certificate of the CA of a store with its own, as from --set-file snapshots.ca=ca.crt.
+  ca: ""
+  # http://HOST:PORT of a web proxy before the store, and the hosts that bypass it. Pass one with a password as HTTPS_PROXY in nodes.env.
+  proxy: ""
+  noProxy: []
   # In place of store: a claim with the mode ReadWriteMany, which the user 10001 may write.
   claim: ""
   # Adds a CronJob, such as "17 3 * * *". A job that still runs at the next time is replaced, so leave it long enough.

@@ -47,6 +47,15 @@
   {{- if and .store .claim }}
     {{- fail "snapshots.store and snapshots.claim exclude each other" }}
   {{- end }}
+  {{- if and (or .kmsKeyId .ca .proxy) (not .store) }}
+    {{- fail "snapshots.kmsKeyId, snapshots.ca and snapshots.proxy need snapshots.store" }}
+  {{- end }}
+  {{- if and .noProxy (not .proxy) }}
+    {{- fail "snapshots.noProxy needs snapshots.proxy" }}
+  {{- end }}
+  {{- if contains "PRIVATE KEY" (.ca | default "") }}
+    {{- fail "snapshots.ca has a private key, which all readers of the pods would see: give only the certificate" }}
+  {{- end }}
   {{- if and (or .schedule $.Values.restore.snapshot) (not (or .store .claim)) }}
     {{- fail "snapshots.schedule and restore.snapshot need snapshots.store or snapshots.claim" }}
   {{- end }}

@@ -12,6 +12,9 @@
 {{- if or .Values.snapshots.store .Values.snapshots.claim }}
   {{- $_ := set $config "snapshots" (dict "store" (.Values.snapshots.store | default "/var/lib/quorate-snapshots")) }}
 {{- end }}
+{{- with .Values.snapshots.kmsKeyId }}
+  {{- $config = merge $config (dict "snapshots" (dict "kmsKeyId" .)) }}
+{{- end }}
 {{- $config = merge $config (deepCopy .Values.nodes.config) -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -62,6 +65,9 @@ spec:
         # A ConfigMap would give a wrong setting to every container that restarts, also out of its turn.
         quorate.dev/configuration: |
           {{- toYaml $config | nindent 10 }}
+        {{- with $.Values.snapshots.ca }}
+        quorate.dev/store-ca: {{ toJson . }}
+        {{- end }}
     spec:
       {{- include "quorate.pod" (list $ (empty .zone | ternary dict (dict $.Values.zoneLabel .zone))) | nindent 6 }}
       serviceAccountName: {{ $name }}
@@ -91,6 +97,17 @@ spec:
             - {name: KVNODE_HEAP, value: {{ quote $.Values.nodes.heap }}}
             # For kvctl's admin certificate.
             - {name: XDG_CACHE_HOME, value: /tmp}
+            {{- if $.Values.snapshots.ca }}
+            - {name: AWS_CA_BUNDLE, value: /etc/quorate/store-ca.crt}
+            {{- end }}
+            {{- with $.Values.snapshots.proxy }}
+            - {name: HTTPS_PROXY, value: {{ quote . }}}
+            # For a store without TLS, and for the call by which a pod assumes its role.
+            - {name: HTTP_PROXY, value: {{ quote . }}}
+            {{- end }}
+            {{- with $.Values.snapshots.noProxy }}
+            - {name: NO_PROXY, value: {{ join "," . | quote }}}
+            {{- end }}
             {{- range $.Values.nodes.env }}
             - {{ toJson . }}
             {{- end }}
@@ -134,6 +151,10 @@ spec:
                   items:
                     - path: kvnode.yaml
                       fieldRef: {apiVersion: v1, fieldPath: "metadata.annotations['quorate.dev/configuration']"}
+                    {{- if $.Values.snapshots.ca }}
+                    - path: store-ca.crt
+                      fieldRef: {apiVersion: v1, fieldPath: "metadata.annotations['quorate.dev/store-ca']"}
+                    {{- end }}
               # Naming the file holds the pod back until the controller has written it.
               - secret:
                   name: {{ $name }}-ca

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import dev.quorate.cli.KvctlModel;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -67,6 +68,11 @@ final class ManifestsIT {
                 "buckets.carts.type=list|buckets.carts.type",
                 "users.anonymous.admin=true|users.anonymous",
                 "restore.snapshot=monday|need snapshots.store",
+                "snapshots.kmsKeyId=alias/backups|need snapshots.store",
+                "snapshots.store=s3://backups,snapshots.ca=ca.crt|snapshots.ca",
+                "snapshots.store=s3://backups,snapshots.ca=-----BEGIN CERTIFICATE----- PRIVATE KEY|has a private key",
+                "snapshots.store=s3://backups,snapshots.proxy=http://user:password@proxy:3128|snapshots.proxy",
+                "snapshots.noProxy={.internal}|needs snapshots.proxy",
                 "redis.enabled=true|redis.tlsSecret",
                 "outside.enabled=true|outside.names",
             })
@@ -104,6 +110,29 @@ final class ManifestsIT {
         assertThat(after.object("Deployment", "db-quorate-controller").get("spec"))
                 .isNotEqualTo(
                         before.object("Deployment", "db-quorate-controller").get("spec"));
+    }
+
+    @Test
+    void theNodesGetTheKmsKeyTheCaAndTheProxyOfTheStore() throws Exception {
+        String ca = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n";
+        Files.writeString(folder.resolve("ca.crt"), ca);
+        Manifests manifests = new Manifests(succeeds(TEMPLATE + " --set-file snapshots.ca=ca.crt --set '" + SWITCHES
+                + ",snapshots.kmsKeyId=alias/backups,snapshots.proxy=http://proxy:3128,snapshots.noProxy={a,.b}'"));
+        JsonElement pod = Manifests.at(manifests.object("StatefulSet", "db-quorate-a"), "spec/template");
+        JsonObject annotations = Manifests.at(pod, "metadata/annotations").getAsJsonObject();
+
+        assertThat(annotations.get("quorate.dev/configuration").getAsString())
+                .contains("kmsKeyId: alias/backups", "store: s3://backups");
+        assertThat(annotations.get("quorate.dev/store-ca").getAsString()).isEqualTo(ca);
+        assertThat(Manifests.at(pod, "spec/volumes/0/projected/sources/0/downwardAPI/items/1")
+                        .toString())
+                .contains("\"store-ca.crt\"", "quorate.dev/store-ca");
+        assertThat(Manifests.at(pod, "spec/containers/0/env").getAsJsonArray())
+                .map(variable -> Manifests.at(variable, "name").getAsString() + "=" + Manifests.at(variable, "value"))
+                .contains(
+                        "AWS_CA_BUNDLE=\"/etc/quorate/store-ca.crt\"",
+                        "HTTPS_PROXY=\"http://proxy:3128\"",
+                        "NO_PROXY=\"a,.b\"");
     }
 
     @Test
