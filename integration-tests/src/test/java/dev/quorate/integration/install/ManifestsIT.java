@@ -88,7 +88,7 @@ final class ManifestsIT {
         assertThat(chart(SWITCHES + ",clusterWide.admissionPolicy=false").all())
                 .filteredOn(object -> object.toString().contains("db-quorate-ca"))
                 .extracting(object -> object.get("kind").getAsString())
-                .containsOnly("Secret", "Role", "StatefulSet");
+                .containsOnly("Role", "StatefulSet");
     }
 
     @Test
