@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-redis</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>

@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-redis-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
