@@ -1,6 +1,7 @@
 package dev.quorate.cli.rows;
 
 import dev.quorate.cli.terminal.DurationConverter;
+import dev.quorate.files.DurationUnits;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -80,6 +81,8 @@ final class Expiries {
         }
         try {
             return DurationConverter.parse(text);
+        } catch (DurationUnits.AmbiguousUnitException ambiguous) {
+            throw new BadRowException("the TTL " + ambiguous.getMessage());
         } catch (IllegalArgumentException other) {
             throw new BadRowException("the TTL " + BadRowException.quote(text)
                     + " is neither whole seconds, such as 1800, nor a duration of up to 3650d, such as 30m");

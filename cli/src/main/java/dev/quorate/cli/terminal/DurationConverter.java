@@ -1,15 +1,16 @@
 package dev.quorate.cli.terminal;
 
+import dev.quorate.files.DurationUnits;
 import java.time.Duration;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Durations as the configuration file writes them, a number and ms, s, m, h or d. */
+/** Durations as the configuration file writes them, a number and one of the {@link DurationUnits}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})([A-Za-z]+)");
 
     /** The longest life of a value. Fits into a long of nanoseconds. */
     private static final Duration LONGEST = Duration.ofDays(3650);
@@ -25,19 +26,13 @@ public final class DurationConverter implements ITypeConverter<Duration> {
 
     /** @throws IllegalArgumentException with a message for the user */
     public static Duration parse(String text) {
-        Matcher matcher = FORM.matcher(text.strip().toLowerCase(Locale.ROOT));
-        if (!matcher.matches()) {
+        Matcher matcher = FORM.matcher(text.strip());
+        Optional<Duration> unit = matcher.matches() ? DurationUnits.lengthOf(matcher.group(2), text) : Optional.empty();
+        if (unit.isEmpty()) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a duration; write for example 500ms, 2s, 1m, 12h or 30d");
         }
-        long number = Long.parseLong(matcher.group(1));
-        Duration duration = switch (matcher.group(2)) {
-            case "ms" -> Duration.ofMillis(number);
-            case "s" -> Duration.ofSeconds(number);
-            case "m" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            default -> Duration.ofDays(number);
-        };
+        Duration duration = unit.get().multipliedBy(Long.parseLong(matcher.group(1)));
         if (duration.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException("'" + text + "' is longer than " + LONGEST.toDays() + "d");
         }

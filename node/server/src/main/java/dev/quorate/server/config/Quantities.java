@@ -1,8 +1,11 @@
 package dev.quorate.server.config;
 
+import dev.quorate.files.DurationUnits;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,26 +14,24 @@ public final class Quantities {
     private static final Pattern FORM = Pattern.compile("([0-9]{1,18})\\s*([A-Za-z]+)");
     private static final Map<String, Long> SIZES =
             units("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30, "TiB", 1L << 40);
-    private static final Map<String, Long> NANOS = units(
-            "ms",
-            1_000_000L,
-            "s",
-            1_000_000_000L,
-            "m",
-            60_000_000_000L,
-            "h",
-            3_600_000_000_000L,
-            "d",
-            86_400_000_000_000L);
+    /** The units that are written. Days are not, so that a release without them can read the file after a rollback. */
+    private static final Map<String, Long> NANOS =
+            units("ms", 1_000_000L, "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L);
 
     private Quantities() {}
 
     public static long size(String text) {
-        return parse(text, SIZES, "a size such as 64MiB (units: B, KiB, MiB, GiB, TiB)");
+        return parse(
+                text,
+                unit -> Optional.ofNullable(SIZES.get(unit)),
+                "a size such as 64MiB (units: B, KiB, MiB, GiB, TiB)");
     }
 
     static Duration duration(String text) {
-        return Duration.ofNanos(parse(text, NANOS, "a duration such as 2s (units: ms, s, m, h, d)"));
+        return Duration.ofNanos(parse(
+                text,
+                unit -> DurationUnits.lengthOf(unit, text).map(Duration::toNanos),
+                "a duration such as 2s (units: ms, s, m, h, d)"));
     }
 
     /** In the largest unit that writes it exactly. */
@@ -38,20 +39,19 @@ public final class Quantities {
         return write(bytes, SIZES, "B");
     }
 
-    /** In hours at most, so that a release without the unit for days can read the file after a rollback. */
+    /** In the largest unit up to hours that writes it exactly. */
     static String write(Duration duration) {
-        String text = write(duration.toNanos(), NANOS, "ms");
-        return text.endsWith("d") ? duration.toHours() + "h" : text;
+        return write(duration.toNanos(), NANOS, "ms");
     }
 
-    private static long parse(String text, Map<String, Long> units, String expected) {
+    private static long parse(String text, Function<String, Optional<Long>> units, String expected) {
         Matcher parts = FORM.matcher(text);
-        Long unit = parts.matches() ? units.get(parts.group(2)) : null;
-        if (unit == null) {
+        Optional<Long> unit = parts.matches() ? units.apply(parts.group(2)) : Optional.empty();
+        if (unit.isEmpty()) {
             throw new IllegalArgumentException("'" + text + "' is not " + expected);
         }
         try {
-            return Math.multiplyExact(Long.parseLong(parts.group(1)), unit);
+            return Math.multiplyExact(Long.parseLong(parts.group(1)), unit.get());
         } catch (ArithmeticException tooLarge) {
             throw new IllegalArgumentException("'" + text + "' is too large", tooLarge);
         }

@@ -21,6 +21,14 @@ class QuantitiesTest {
     }
 
     @Test
+    void aCapitalMIsRefusedAndOtherCapitalsAreRead() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Quantities.duration("1M"))
+                .withMessageContainingAll("30d for a month", "1m for a minute");
+        assertThat(Quantities.duration("2H")).isEqualTo(Duration.ofHours(2));
+    }
+
+    @Test
     void tooManyDaysDoNotOverflow() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Quantities.duration("200000d"))
