@@ -6,8 +6,8 @@ import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.log.CorruptStorageException;
-import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.LmdbFile;
 import dev.quorate.server.storage.PageCache;
@@ -124,6 +124,9 @@ public final class LmdbTables {
         Path file = LmdbFile.ofEnvironment(directory);
         LmdbTables tables;
         try {
+            if (LmdbFile.isAbsentOrEmpty(file)) {
+                MainEnvironment.create(file, mapBytes);
+            }
             tables = new LmdbTables(directory, mapBytes, readAhead, disk, preparation);
         } catch (LmdbException failure) {
             String message = "LMDB cannot open " + file + ": ";
@@ -134,7 +137,7 @@ public final class LmdbTables {
             throw LmdbDamage.cannotOpen(file, failure);
         }
         tables.main.sums.beginWith(sums);
-        DiskLogFiles.syncDirectory(directory);
+        DurableFiles.sync(directory);
         long format = tables.fact(Fact.FORMAT);
         tables.severalLoops = format > SEVERAL_LOOPS;
         format -= tables.severalLoops ? SEVERAL_LOOPS : 0;

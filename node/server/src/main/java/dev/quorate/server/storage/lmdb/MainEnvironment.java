@@ -2,7 +2,9 @@ package dev.quorate.server.storage.lmdb;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.log.CorruptStorageException;
+import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.LmdbFile;
 import dev.quorate.server.system.DamageAdvice;
 import dev.quorate.server.system.NativeLibraries;
@@ -68,6 +70,26 @@ final class MainEnvironment {
         } catch (IOException | RuntimeException failure) {
             env.close();
             throw failure;
+        }
+    }
+
+    /**
+     * Creates a file with empty databases, which has its name only when it is whole. LMDB does not sync the meta pages of a new file, so after a loss of power
+     * it could have its size without them, and would look damaged at every later start.
+     */
+    static void create(Path file, long mapBytes) throws IOException {
+        TablesCopy.deleteBeside(file);
+        try {
+            Path folder = DataDirectory.create(TablesCopy.folderBeside(file));
+            MainEnvironment empty = new MainEnvironment(folder, mapBytes, false);
+            try {
+                empty.extendAndSync(LmdbFile.ofEnvironment(folder));
+            } finally {
+                empty.close();
+            }
+            DurableFiles.rename(LmdbFile.ofEnvironment(folder), file);
+        } finally {
+            TablesCopy.deleteBeside(file);
         }
     }
 
