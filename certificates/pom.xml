@@ -10,5 +10,8 @@
   </parent>
   <artifactId>quorate-certificates</artifactId>
   <name>Quorate certificates</name>
-  <description>Reads PEM files and issues certificates, with the JDK alone.</description>
+  <description>Reads PEM files and issues certificates, without a library for cryptography.</description>
+  <dependencies>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
+  </dependencies>
 </project>

@@ -1,11 +1,11 @@
 package dev.quorate.certificates;
 
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 /** The certificates and private keys of a PEM file (RFC 7468), in their order. Text around the blocks, and blocks of other kinds, are ignored. */
 public record Pem(List<X509Certificate> certificates, List<PrivateKey> keys) {
     /** Four times the bundle of all public authorities. */
-    private static final int MOST_BYTES = 1 << 20;
+    private static final FileLimit SIZE =
+            new FileLimit("a PEM file", 1 << 20, "name the file with the certificate or the key");
 
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
     private static final Pattern BLANKS = Pattern.compile("[\\s\\u00a0]+");
@@ -39,9 +40,10 @@ public record Pem(List<X509Certificate> certificates, List<PrivateKey> keys) {
 
     /** The content of the file, for callers that look for changes before they parse it. */
     public static byte[] bytes(Path file) throws PemException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MOST_BYTES + 1);
+        try {
+            return SIZE.read(file);
+        } catch (FileLimitException tooLarge) {
+            throw new PemException(String.valueOf(tooLarge.getMessage()), tooLarge);
         } catch (NoSuchFileException missing) {
             throw new PemException(file + " does not exist", missing);
         } catch (AccessDeniedException denied) {
@@ -49,10 +51,6 @@ public record Pem(List<X509Certificate> certificates, List<PrivateKey> keys) {
         } catch (IOException unreadable) {
             throw new PemException(file + " cannot be read: " + unreadable.getMessage(), unreadable);
         }
-        if (bytes.length > MOST_BYTES) {
-            throw new PemException(file + " has more than 1 MiB, so it is no PEM file");
-        }
-        return bytes;
     }
 
     /** @param source names the bytes in errors */

@@ -78,7 +78,7 @@ class PemTest {
         assertRefused(authority.issuer().getEncoded(), "ca.pem is binary");
         assertRefused(text.substring(0, 200).getBytes(UTF_8), "ca.pem:1: the CERTIFICATE has no END line");
         assertRefused(text.replaceFirst("\nM", "\n?").getBytes(UTF_8), "ca.pem:1: the CERTIFICATE cannot be used");
-        assertRefused(new byte[2 << 20], "more than 1 MiB");
+        assertRefused(new byte[2 << 20], "has 2097152 bytes, and a PEM file has at most 1 MiB");
         assertThatThrownBy(() -> Pem.read(folder.resolve("none"))).hasMessageEndingWith("none does not exist");
     }
 

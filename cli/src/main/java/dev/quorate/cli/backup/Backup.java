@@ -2,12 +2,13 @@ package dev.quorate.cli.backup;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.cli.terminal.TypeName;
+import dev.quorate.files.FileLimitException;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Feed;
@@ -79,8 +80,10 @@ record Backup(Path folder, Manifest manifest) {
         try {
             manifest = CheckedJson.read(folder.resolve(MANIFEST), Manifest.newBuilder())
                     .build();
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException e) {
-            throw damaged(DurableFiles.cause(e));
+            throw damaged(FileErrors.cause(e));
         }
         if (!isKnownFormat(manifest.getFormat())) {
             throw new CommandFailure(
@@ -112,7 +115,7 @@ record Backup(Path folder, Manifest manifest) {
                     entries.accept(entry);
                 }
             } catch (IOException e) {
-                problems.add(DurableFiles.cause(e));
+                problems.add(FileErrors.cause(e));
             }
             read.incrementAndGet();
         });

@@ -11,9 +11,10 @@ import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.cli.user.WideRights;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import dev.quorate.proto.admin.v1.Bucket;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,8 @@ import picocli.CommandLine.Parameters;
             "  kvctl bucket create sessions --ttl 30m --max-ttl 30d"
         })
 final class BucketCreateCommand extends KvctlCommand {
-    private static final int LARGEST_DICTIONARY_BYTES = 112 << 10;
+    private static final FileLimit DICTIONARY =
+            new FileLimit("a dictionary", 112 << 10, "create one with 'kvnode config dictionary'");
 
     @Parameters(index = "0", paramLabel = "NAME", description = "1 to 64 of A-Z a-z 0-9 . _ -")
     private String name;
@@ -139,19 +141,15 @@ final class BucketCreateCommand extends KvctlCommand {
 
     /** The node checks its content. */
     private static ByteString dictionary(Path file) {
-        String next = "create one with 'kvnode config dictionary'";
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(LARGEST_DICTIONARY_BYTES + 1);
-            if (bytes.length == 0 || bytes.length > LARGEST_DICTIONARY_BYTES) {
-                throw CommandFailure.usage(
-                        "--dictionary: " + file
-                                + (bytes.length == 0
-                                        ? " is empty"
-                                        : " has more than " + LARGEST_DICTIONARY_BYTES + " bytes")
-                                + "; nothing was changed",
-                        next);
+        String next = DICTIONARY.nextStep();
+        try {
+            byte[] bytes = DICTIONARY.read(file);
+            if (bytes.length == 0) {
+                throw CommandFailure.usage("--dictionary: " + file + " is empty; nothing was changed", next);
             }
             return ByteString.copyFrom(bytes);
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,

@@ -2,9 +2,10 @@ package dev.quorate.cli.cluster;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
@@ -16,7 +17,8 @@ final class FamilyFile {
     private static final String END = "-----END QUORATE FAMILY-----";
     private static final int LINE = 76;
     private static final int CHECKSUM_DIGITS = 8;
-    private static final long MOST_BYTES = 64 << 20;
+    private static final FileLimit SIZE =
+            new FileLimit("the file of --like", 16 << 20, "name a bootstrap file, or a file of 'kvctl cluster family'");
 
     private FamilyFile() {}
 
@@ -29,11 +31,10 @@ final class FamilyFile {
     static Optional<ByteString> read(Path file) {
         String text;
         try {
-            if (Files.size(file) > MOST_BYTES) {
-                return Optional.empty();
-            }
             // All that counts is ASCII, so without zeros UTF-16 reads the same.
-            text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).replace("\0", "");
+            text = new String(SIZE.read(file), StandardCharsets.ISO_8859_1).replace("\0", "");
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException unreadable) {
             return Optional.empty();
         }

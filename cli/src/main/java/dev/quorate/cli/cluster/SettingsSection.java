@@ -2,13 +2,12 @@ package dev.quorate.cli.cluster;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.Quantities;
+import dev.quorate.files.FileLimitException;
+import dev.quorate.files.YamlDocument;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -19,9 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -33,8 +30,6 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** A mapping in the configuration file of a node. As in the node, values stay text, and a variable such as {@code QUORATE_HASH_SEED} overrides its setting. */
 final class SettingsSection {
-    private static final int LARGEST_FILE_BYTES = 16 << 20;
-
     private final Path file;
     private final String prefix;
     private final Map<String, String> environment;
@@ -64,12 +59,9 @@ final class SettingsSection {
         String text = textOf(file);
         try {
             return new SettingsSection(
-                    file,
-                    "",
-                    new Compose(LoadSettings.builder().build())
-                            .composeString(text)
-                            .orElse(null),
-                    environment);
+                    file, "", YamlDocument.parse(file.toString(), text).orElse(null), environment);
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (MarkedYamlEngineException bad) {
             // Not its message, which quotes the line: that may hold a secret.
             throw invalid(
@@ -185,12 +177,10 @@ final class SettingsSection {
     }
 
     private static ByteString bytesOf(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(LARGEST_FILE_BYTES);
-            if (in.read() >= 0) {
-                throw invalid(file + " is larger than " + Quantities.bytes(LARGEST_FILE_BYTES));
-            }
-            return ByteString.copyFrom(bytes);
+        try {
+            return ByteString.copyFrom(YamlDocument.SIZE.read(file));
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (NoSuchFileException missing) {
             throw invalid(file + " does not exist");
         } catch (AccessDeniedException denied) {

@@ -5,6 +5,7 @@ import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 /** What the nodes of a local cluster have logged since this command started them, without earlier runs. */
 final class NodeLogs {
     private static final int TAIL_LINES = 20;
+    private static final int TAIL_BYTES = 1 << 20;
 
     private final ClusterFolder folder;
     private final Map<Integer, Long> begins = new TreeMap<>();
@@ -46,11 +48,12 @@ final class NodeLogs {
     }
 
     static String tail(Path log, long begin) throws IOException {
-        byte[] all = Files.readAllBytes(log);
-        int from = (int) Math.min(begin, all.length);
-        List<String> lines = new String(all, from, all.length - from, StandardCharsets.UTF_8)
-                .lines()
-                .toList();
+        List<String> lines;
+        try (InputStream in = Files.newInputStream(log)) {
+            long from = Math.max(begin, Files.size(log) - TAIL_BYTES);
+            byte[] end = in.skip(from) == from ? in.readNBytes(TAIL_BYTES) : new byte[0];
+            lines = new String(end, StandardCharsets.UTF_8).lines().toList();
+        }
         if (lines.isEmpty()) {
             return "  (empty)";
         }

@@ -1,11 +1,13 @@
 package dev.quorate.cli.key;
 
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileLocks;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import dev.quorate.sdk.transport.FeedPosition;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The file in which one {@code kvctl watch} keeps its cursor. It is replaced atomically, so a kill leaves the previous cursor or the new one. */
 final class CursorFile implements AutoCloseable {
     /** Far above the cursor of the largest cluster. */
-    private static final int MOST_BYTES = 1 << 20;
+    private static final FileLimit SIZE = new FileLimit("a cursor file", 1 << 20, "name another file");
 
     /** A cursor that no change has moved is stored only so that it does not expire. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -39,7 +41,7 @@ final class CursorFile implements AutoCloseable {
         Path file = Files.exists(named) ? named.toRealPath() : named;
         FileChannel lock = FileChannel.open(
                 file.resolveSibling(file.getFileName() + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (!DurableFiles.tryLock(lock)) {
+        if (!FileLocks.tryLock(lock)) {
             lock.close();
             throw CommandFailure.precondition(
                     "another kvctl watch uses " + named, "give each consumer a cursor file of its own");
@@ -53,9 +55,10 @@ final class CursorFile implements AutoCloseable {
         if (Files.notExists(file) || Files.size(file) == 0) {
             return null;
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            return FeedPosition.parse(
-                    new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8).replace("\uFEFF", ""));
+        try {
+            return FeedPosition.parse(new String(SIZE.read(file), StandardCharsets.UTF_8).replace("\uFEFF", ""));
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IllegalArgumentException malformed) {
             throw new CommandFailure(
                     ExitCode.USAGE,

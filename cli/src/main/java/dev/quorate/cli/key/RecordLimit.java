@@ -23,7 +23,7 @@ final class RecordLimit {
         if (bytes <= LARGEST_SETTING) {
             return null;
         }
-        return "key and value together have " + (value.size() == ValueReader.LARGEST_BYTES ? "more than " : "") + bytes
+        return "key and value together have " + bytes
                 + " bytes, more than the limit of " + limit(cluster)
                 + " (setting replication.maxRecord); nothing was written";
     }

@@ -5,20 +5,20 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** Reads the bytes that arguments name. One for each run of a command, because standard input can be read only once. */
 final class ValueReader {
-    /**
-     * Most bytes that are read of a file or of standard input, which need not end. It exceeds every node's limit, so {@link RecordLimit} refuses a
-     * value that was cut here.
-     */
-    static final int LARGEST_BYTES = 16 << 20;
+    /** Enough for the file of a transaction. {@link RecordLimit} refuses smaller values too, with the limit of the cluster. */
+    private static final FileLimit SIZE = new FileLimit(
+            "a file with a key, a value or a transaction",
+            16 << 20,
+            "name a smaller file: the setting replication.maxRecord allows at most 1 MiB for a key and its value. Nothing was written");
 
     private final Terminal terminal;
     private boolean inputTaken;
@@ -47,8 +47,10 @@ final class ValueReader {
             return input();
         }
         Path file = terminal.workingDirectory().resolve(RawText.path(name));
-        try (InputStream in = Files.newInputStream(file)) {
-            return read(in);
+        try {
+            return ByteString.copyFrom(SIZE.read(file));
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.USAGE, "cannot read " + name + ": " + reason(e), otherwise, e);
         }
@@ -62,7 +64,9 @@ final class ValueReader {
         }
         inputTaken = true;
         try {
-            return read(terminal.in());
+            return ByteString.copyFrom(SIZE.read("standard input", terminal.in()));
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.USAGE, "cannot read standard input: " + reason(e), null, e);
         }
@@ -74,9 +78,5 @@ final class ValueReader {
             return "there is no such file";
         }
         return failure instanceof AccessDeniedException ? "permission denied" : String.valueOf(failure.getMessage());
-    }
-
-    private static ByteString read(InputStream in) throws IOException {
-        return ByteString.copyFrom(in.readNBytes(LARGEST_BYTES));
     }
 }

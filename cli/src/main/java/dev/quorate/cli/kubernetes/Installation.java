@@ -4,9 +4,11 @@ import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.user.RightOptions;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import dev.quorate.proto.admin.v1.User;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,9 @@ record Installation(
         List<NewBucket> buckets,
         List<Account> accounts,
         Volumes volumes) {
+    /** A ConfigMap has at most 1 MiB. */
+    private static final FileLimit SIZE =
+            new FileLimit("the file of an installation", 4 << 20, "use the file that the Helm chart writes");
 
     /** @param founders its share of the fewest nodes */
     record Rack(String name, String statefulSet, int founders) {
@@ -89,7 +94,9 @@ record Installation(
     static Installation read(Path file) {
         Installation read;
         try {
-            read = of(new Fields(JsonParser.parseString(Files.readString(file))));
+            read = of(new Fields(JsonParser.parseString(new String(SIZE.read(file), StandardCharsets.UTF_8))));
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException | RuntimeException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,

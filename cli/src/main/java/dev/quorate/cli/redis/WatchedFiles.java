@@ -2,9 +2,10 @@ package dev.quorate.cli.redis;
 
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * symbolic links. After a change that cannot be used, the former secret stays.
  */
 final class WatchedFiles implements AutoCloseable {
-    private static final int MOST_BYTES = 1 << 20;
+    private static final FileLimit SIZE = new FileLimit(
+            "a file of secrets", 1 << 20, "name the file with the passwords, the token or the certificate");
 
     interface Reload {
         void run() throws IOException;
@@ -36,8 +38,10 @@ final class WatchedFiles implements AutoCloseable {
 
     /** @throws CommandFailure if the file cannot be read */
     static byte[] read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(MOST_BYTES);
+        try {
+            return SIZE.read(file);
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException unreadable) {
             String why = Files.exists(file) ? unreadable.toString() : "it does not exist";
             throw new CommandFailure(ExitCode.USAGE, "cannot read " + file + ": " + why, null, unreadable);

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -34,6 +36,10 @@ final class DynamoManifest {
     private static final int DEEPEST = 4;
     /** An older export may be that of a trial run, which lacks the later writes. */
     private static final Duration RECENT = Duration.ofDays(1);
+
+    /** Enough for more than a hundred thousand data files. */
+    private static final FileLimit SIZE =
+            new FileLimit("a manifest of DynamoDB", 32 << 20, "download the export again");
 
     private DynamoManifest() {}
 
@@ -73,6 +79,8 @@ final class DynamoManifest {
                 requireAllListed(manifest, files);
             }
             return files;
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException e) {
             throw TextInput.unreadable(new Row.Origin(manifest.toString(), 0), e);
         } catch (UncheckedIOException e) {
@@ -82,13 +90,13 @@ final class DynamoManifest {
 
     /** DynamoDB writes the checksum of NAME.json into NAME.md5. */
     private static String verifiedText(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        byte[] bytes = SIZE.read(file);
         Path checksum = file.resolveSibling(String.valueOf(file.getFileName()).replace(".json", ".md5"));
         if (Files.exists(checksum)) {
             DynamoDataFile.requireMd5(
                     file.toString(),
                     DynamoDataFile.newMd5().digest(bytes),
-                    Files.readString(checksum, ISO_8859_1).strip());
+                    new String(SIZE.read(checksum), ISO_8859_1).strip());
         }
         return new String(bytes, UTF_8);
     }

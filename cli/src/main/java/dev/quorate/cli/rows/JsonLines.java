@@ -8,6 +8,9 @@ final class JsonLines {
     /** Enough for the 4 MiB of siblings that a key may hold, as text and in base64. */
     static final int LONGEST_ROW_CHARS = 16_000_000;
 
+    /** A longer line is not skipped to its end, because a device or a file of another kind may have none. */
+    private static final int MAX_SKIPPED_CHARS = 4 * LONGEST_ROW_CHARS;
+
     private final TextInput text;
     private final char[] buffer = new char[8192];
     private final StringBuilder line = new StringBuilder();
@@ -29,7 +32,7 @@ final class JsonLines {
         for (long number = 1; ; number++) {
             Row.Origin origin = text.at(number);
             try {
-                if (!nextLine()) {
+                if (!nextLine(origin)) {
                     return;
                 }
                 if (line.length() > LONGEST_ROW_CHARS) {
@@ -55,8 +58,9 @@ final class JsonLines {
         }
     }
 
-    private boolean nextLine() throws IOException {
+    private boolean nextLine(Row.Origin origin) throws IOException {
         line.setLength(0);
+        int chars = 0;
         while (true) {
             if (position >= filled) {
                 position = 0;
@@ -72,6 +76,13 @@ final class JsonLines {
             int start = position;
             while (position < filled && buffer[position] != '\n' && buffer[position] != '\r') {
                 position++;
+            }
+            chars += position - start;
+            if (chars > MAX_SKIPPED_CHARS) {
+                throw CommandFailure.usage(
+                        origin + ": the line has more than " + MAX_SKIPPED_CHARS + " characters, and a row has at most "
+                                + LONGEST_ROW_CHARS + "; the rest of the input was not read",
+                        "name a file with one JSON object on each line");
             }
             line.append(buffer, start, Math.min(position - start, LONGEST_ROW_CHARS + 1 - line.length()));
             if (position < filled) {

@@ -1,6 +1,7 @@
 package dev.quorate.cli.rows;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.certificates.Pem;
 import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -13,7 +14,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -98,7 +98,8 @@ public final class RedisSource {
 
     /** Jedis takes authorities only as a key store. */
     private static SslOptions trusting(Path ca) {
-        try (InputStream pem = Files.newInputStream(ca)) {
+        try {
+            InputStream pem = new ByteArrayInputStream(Pem.bytes(ca));
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
             for (Certificate certificate :
@@ -113,7 +114,8 @@ public final class RedisSource {
                     .truststore(() -> new ByteArrayInputStream(bytes.toByteArray()), noSecret)
                     .build();
         } catch (IOException | GeneralSecurityException e) {
-            throw new CommandFailure(ExitCode.USAGE, "cannot read certificates in PEM from " + ca + ": " + e, null, e);
+            throw new CommandFailure(
+                    ExitCode.USAGE, "cannot read certificates in PEM from " + ca + ": " + e.getMessage(), null, e);
         }
     }
 

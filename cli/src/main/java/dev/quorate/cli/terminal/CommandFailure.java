@@ -1,5 +1,6 @@
 package dev.quorate.cli.terminal;
 
+import dev.quorate.files.FileLimitException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,10 @@ public final class CommandFailure extends RuntimeException {
 
     public static CommandFailure usage(String message, String nextStep) {
         return new CommandFailure(ExitCode.USAGE, message, nextStep);
+    }
+
+    public static CommandFailure usage(FileLimitException beyond) {
+        return new CommandFailure(ExitCode.USAGE, beyond.problem(), beyond.nextStep(), beyond);
     }
 
     public static CommandFailure precondition(String message, @Nullable String nextStep) {

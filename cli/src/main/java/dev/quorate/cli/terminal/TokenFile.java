@@ -1,34 +1,33 @@
 package dev.quorate.cli.terminal;
 
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** Reads a token from a file in UTF-8, or in UTF-16 as Windows PowerShell writes it. */
 public final class TokenFile {
-    private static final int MOST_BYTES = 4096;
+    private static final FileLimit SIZE =
+            new FileLimit("a token file", 4 << 10, "name a file that holds only the token");
 
     private TokenFile() {}
 
     /** @return with the byte order mark and the line end, if the file has them */
     public static String read(Path file) {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MOST_BYTES + 1);
+        try {
+            return decode(SIZE.read(file));
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException e) {
             String why = e instanceof NoSuchFileException
                     ? "it does not exist"
                     : e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
             throw new CommandFailure(ExitCode.USAGE, "cannot read the token file " + file + ": " + why, null, e);
         }
-        CommandFailure.require(
-                bytes.length <= MOST_BYTES, file + " is no token file: it has more than " + MOST_BYTES + " bytes");
-        return decode(bytes);
     }
 
     /** For any text that begins with a byte order mark or with ASCII. The mark stays. */

@@ -3,6 +3,7 @@ package dev.quorate.proto.files;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.quorate.files.FileLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +19,13 @@ public final class CheckedJson {
     /** Enough for the parts of 10 TiB. */
     public static final int MOST_BYTES = 96 << 20;
 
-    private static final Pattern DIGEST = Pattern.compile("  \"sha256\": \"([0-9a-f]{64})\"\n}[ \t\n]*");
+    private static final FileLimit SIZE = new FileLimit(
+            "a manifest, list or plan", MOST_BYTES, "name the file that kvctl or a node has written, or copy it again");
+
+    /** Holds the last member, and the empty lines that an editor may add. */
+    private static final int END_BYTES = 64 << 10;
+
+    private static final Pattern DIGEST = Pattern.compile("  \"sha256\": \"([0-9a-f]{64})\"\n}[ \t\n]*\\z");
 
     private CheckedJson() {}
 
@@ -33,21 +40,19 @@ public final class CheckedJson {
         if (Files.isDirectory(file)) {
             throw new IOException(file + " is a folder, and not a file");
         }
-        if (Files.size(file) > MOST_BYTES) {
-            throw new IOException(file + " has " + Files.size(file) + " bytes, more than the limit of " + MOST_BYTES);
-        }
-        return parse(file.toString(), Files.readAllBytes(file), message);
+        return parse(file.toString(), SIZE.read(file), message);
     }
 
     /** @param file where the bytes are from, for the messages of errors */
     public static <B extends Message.Builder> B parse(String file, byte[] bytes, B message) throws IOException {
+        // Before the whole is decoded: as a text, a large file of another kind may not fit into the heap.
+        Matcher digest = DIGEST.matcher(endOf(bytes));
+        if (!digest.find()) {
+            throw new IOException(file + " is truncated, edited or not in UTF-8: it does not end with its SHA-256");
+        }
         String text = new String(bytes, StandardCharsets.UTF_8).replace("\r\n", "\n");
         String json = text.startsWith("\uFEFF") ? text.substring(1) : text;
         int end = json.lastIndexOf("  \"sha256\"");
-        Matcher digest = DIGEST.matcher(json.substring(Math.max(0, end)));
-        if (!digest.matches()) {
-            throw new IOException(file + " is truncated, edited or not in UTF-8: it does not end with its SHA-256");
-        }
         if (!digest.group(1).equals(sha256(json.substring(0, end)))) {
             throw new IOException(file + " is damaged or edited: it does not match its SHA-256");
         }
@@ -57,6 +62,11 @@ public final class CheckedJson {
             throw new IOException(file + " is malformed: " + e.getMessage(), e);
         }
         return message;
+    }
+
+    private static String endOf(byte[] bytes) {
+        int length = Math.min(bytes.length, END_BYTES);
+        return new String(bytes, bytes.length - length, length, StandardCharsets.ISO_8859_1).replace("\r\n", "\n");
     }
 
     public static String sha256(String text) {
