@@ -1,16 +1,16 @@
 package dev.quorate.server.app;
 
-import dev.quorate.core.model.Bytes;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileMode;
 import dev.quorate.server.config.Quantities;
 import dev.quorate.server.config.TextFile;
-import dev.quorate.server.zstd.DictionaryCodec;
+import dev.quorate.server.zstd.DictionaryTraining;
+import dev.quorate.server.zstd.DictionaryTraining.TrainedDictionary;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -25,6 +25,8 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class DictionaryCommand extends CommandBase {
     private static final int SMALLEST_BYTES = 256;
+    private static final FileLimit SAMPLE =
+            new FileLimit("a sample value", 16 << 20, "if the file has one value on each line, add --lines");
 
     @Option(names = "--out", required = true, paramLabel = "FILE", description = "New file for the dictionary.")
     Path out;
@@ -47,26 +49,26 @@ final class DictionaryCommand extends CommandBase {
 
     @Override
     public Integer call() throws IOException {
-        List<byte[]> values = new ArrayList<>();
-        Bytes dictionary;
-        try {
+        TrainedDictionary trained;
+        try (DictionaryTraining training = new DictionaryTraining(bytes())) {
             for (Path sample : samples) {
                 if (lines) {
                     // Text as editors and spreadsheets save it, of values that programs write as UTF-8.
-                    TextFile.read(sample)
-                            .lines()
-                            .filter(line -> !line.isBlank())
-                            .forEach(line -> values.add(line.getBytes(StandardCharsets.UTF_8)));
+                    TextFile.forEachLine(sample, SAMPLE.maxBytes(), "name a file with one value on each line", line -> {
+                        if (!line.isBlank()) {
+                            training.add(line.getBytes(StandardCharsets.UTF_8));
+                        }
+                    });
                 } else {
-                    values.add(Files.readAllBytes(sample));
+                    training.add(SAMPLE.read(sample));
                 }
             }
-            dictionary = ZstdDictionary.train(values, bytes());
+            trained = training.finish();
         } catch (IllegalArgumentException refused) {
             throw new ParameterException(spec.commandLine(), refused.getMessage(), refused);
         }
-        Files.write(out, dictionary.unsafeArray(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        stdout().println(out + ": " + gain(values, dictionary));
+        DurableFiles.create(out, trained.dictionary().unsafeArray(), FileMode.BY_UMASK);
+        stdout().println(out + ": " + gain(trained));
         return EXIT_OK;
     }
 
@@ -79,23 +81,14 @@ final class DictionaryCommand extends CommandBase {
         return (int) bytes;
     }
 
-    private static String gain(List<byte[]> values, Bytes dictionary) {
-        long before = 0;
-        long after = 0;
-        try (DictionaryCodec codec = new DictionaryCodec(dictionary)) {
-            for (byte[] value : values) {
-                Bytes smaller = codec.compress(Bytes.owning(value));
-                before += value.length;
-                after += smaller == null ? value.length : smaller.length();
-            }
-        }
+    private static String gain(TrainedDictionary trained) {
         return String.format(
                 Locale.ROOT,
                 "dictionary %d with %d bytes. It compresses the %d samples to %.0f%% of their %d bytes; other values may need more.",
-                ZstdDictionary.id(dictionary),
-                dictionary.length(),
-                values.size(),
-                100.0 * after / before,
-                before);
+                ZstdDictionary.id(trained.dictionary()),
+                trained.dictionary().length(),
+                trained.samples(),
+                100.0 * trained.compressedBytes() / trained.plainBytes(),
+                trained.plainBytes());
     }
 }

@@ -2,6 +2,9 @@ package dev.quorate.server.app;
 
 import dev.quorate.certificates.PemException;
 import dev.quorate.core.runtime.Watched;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileLimitException;
+import dev.quorate.files.FileMode;
 import dev.quorate.server.config.ConfigException;
 import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.config.ConfigText;
@@ -21,12 +24,10 @@ import dev.quorate.server.system.SalvageFile;
 import dev.quorate.server.tls.TransportSecurity;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +73,16 @@ public final class Kvnode extends CommandBase {
         // LMDB's binding generates code for a third of a second; meanwhile the configuration is read on another core.
         Daemons.thread("lmdb-load", LmdbStorage::loadLibrary).start();
         Path file = plainRun(arguments);
-        System.exit(file == null ? commandLine().execute(arguments) : runPlainly(file));
+        System.exit(file == null ? execute(arguments) : runPlainly(file));
+    }
+
+    private static int execute(String[] arguments) {
+        CommandLine line = commandLine();
+        try {
+            return line.execute(ArgumentFiles.expand(arguments));
+        } catch (IOException unusable) {
+            return failed(unusable, line.getErr());
+        }
     }
 
     /** The file of {@code run --config FILE}, the usual command line. Parsing it by annotations would take a tenth of the start. */
@@ -92,6 +102,7 @@ public final class Kvnode extends CommandBase {
 
     static CommandLine commandLine() {
         return new CommandLine(new Kvnode())
+                .setExpandAtFiles(false)
                 .setExecutionExceptionHandler((thrown, command, parsed) -> failed(thrown, command.getErr()));
     }
 
@@ -120,7 +131,7 @@ public final class Kvnode extends CommandBase {
             LoggerFactory.getLogger(Kvnode.class)
                     .error("kvnode failed because of a defect in its code: please report it with this trace", thrown);
         }
-        return thrown instanceof PemException ? EXIT_USAGE : EXIT_FAILURE;
+        return thrown instanceof PemException || thrown instanceof FileLimitException ? EXIT_USAGE : EXIT_FAILURE;
     }
 
     /** Exceptions of the file system have the problem in their name and the file in their message. */
@@ -296,13 +307,12 @@ public final class Kvnode extends CommandBase {
                     return EXIT_OK;
                 }
                 try {
-                    Files.createFile(
-                            out, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                    DurableFiles.create(
+                            out, ConfigText.template().getBytes(StandardCharsets.UTF_8), FileMode.OWNER_ONLY);
                 } catch (FileAlreadyExistsException exists) {
                     stderr().println("kvnode: " + out + " already exists");
                     return EXIT_FAILURE;
                 }
-                Files.writeString(out, ConfigText.template(), StandardOpenOption.WRITE);
                 return EXIT_OK;
             }
         }

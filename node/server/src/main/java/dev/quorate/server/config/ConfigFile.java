@@ -12,11 +12,13 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
+import dev.quorate.files.YamlDocument;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.store.StoreSettings;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,8 +37,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -50,6 +50,10 @@ public final class ConfigFile {
     private static final int DEFAULT_SLOTS = 1024;
     private static final Bytes SIXTEEN_ZEROS = Bytes.owning(new byte[16]);
     private static final String NO_TOKEN = "";
+    private static final FileLimit DICTIONARY =
+            new FileLimit("a dictionary", ZstdDictionary.LARGEST_BYTES, "create one with 'kvnode config dictionary'");
+    private static final FileLimit SECRET =
+            new FileLimit("a file with a secret", 1 << 20, "name a file that holds only the secret");
     /** Replaces an address that cannot be read. */
     private static final Address ANY = new Address("127.0.0.1", 0);
 
@@ -78,12 +82,12 @@ public final class ConfigFile {
         String text;
         boolean readableByOthers;
         try {
-            text = TextFile.read(file);
+            text = TextFile.read(file, YamlDocument.SIZE);
             readableByOthers = SecretFile.isReadableByOthers(file);
         } catch (NoSuchFileException missing) {
             throw new ConfigException(
                     List.of(file + ": no such file; create one with 'kvnode config template --out " + file + "'"));
-        } catch (IllegalArgumentException notText) {
+        } catch (IllegalArgumentException | FileLimitException notText) {
             throw new ConfigException(List.of(String.valueOf(notText.getMessage())));
         } catch (IOException unreadable) {
             throw new ConfigException(List.of(file + ": cannot be read: " + unreadable));
@@ -315,13 +319,10 @@ public final class ConfigFile {
     }
 
     private @Nullable Node parse(String text) throws ConfigException {
-        LoadSettings settings = LoadSettings.builder()
-                .setLabel(reading.file)
-                .setUseMarks(true)
-                .setMaxAliasesForCollections(10)
-                .build();
         try {
-            return new Compose(settings).composeString(text).orElse(null);
+            return YamlDocument.parse(reading.file, text).orElse(null);
+        } catch (FileLimitException beyond) {
+            throw new ConfigException(List.of(String.valueOf(beyond.getMessage())));
         } catch (MarkedYamlEngineException bad) {
             int line = bad.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
             throw new ConfigException(List.of(reading.file + ":" + line + ": not valid YAML: " + bad.getProblem()
@@ -470,7 +471,7 @@ public final class ConfigFile {
                 throw new IllegalArgumentException(
                         "other users can read " + file + ", which holds a secret: run chmod 600 " + file);
             }
-            String text = TextFile.read(file).replace('\u00a0', ' ').strip();
+            String text = TextFile.read(file, SECRET).replace('\u00a0', ' ').strip();
             if (text.isEmpty()) {
                 throw new IllegalArgumentException(file + " is empty: copy it again");
             }
@@ -490,6 +491,8 @@ public final class ConfigFile {
                 return parser.parse(file);
             } catch (NoSuchFileException missing) {
                 throw new IllegalArgumentException(file + " does not exist", missing);
+            } catch (FileLimitException tooLarge) {
+                throw new IllegalArgumentException(tooLarge.getMessage(), tooLarge);
             } catch (IOException unreadable) {
                 throw new IllegalArgumentException(file + " cannot be read: " + unreadable, unreadable);
             }
@@ -563,13 +566,11 @@ public final class ConfigFile {
     }
 
     private Bytes dictionary(YamlSection section) {
-        return fromFile(section, "dictionary", Bytes.EMPTY, file -> {
-            if (Files.size(file) > ZstdDictionary.LARGEST_BYTES) {
-                throw new IllegalArgumentException(file + " has " + Files.size(file)
-                        + " bytes; a dictionary has at most " + Quantities.writeSize(ZstdDictionary.LARGEST_BYTES));
-            }
-            return ZstdDictionary.checked(Bytes.owning(Files.readAllBytes(file)));
-        });
+        return fromFile(
+                section,
+                "dictionary",
+                Bytes.EMPTY,
+                file -> ZstdDictionary.checked(Bytes.owning(DICTIONARY.read(file))));
     }
 
     private static int slots(String text) {

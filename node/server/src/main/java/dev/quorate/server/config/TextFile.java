@@ -1,6 +1,10 @@
 package dev.quorate.server.config;
 
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -14,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A file written by hand. Editors save UTF-8 with or without a byte order mark, and some of them UTF-16 with one: both can be recognised. Any other encoding
@@ -21,32 +26,103 @@ import java.util.Optional;
  */
 public final class TextFile {
     private static final char BYTE_ORDER_MARK = '\ufeff';
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private TextFile() {}
 
     /** @throws IllegalArgumentException with file, line and cause when the file is no such text */
-    public static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        boolean littleEndian = bytes.length >= 2 && bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe;
-        boolean bigEndian = bytes.length >= 2 && bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff;
-        Charset charset = littleEndian || bigEndian ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    static String read(Path file, FileLimit limit) throws IOException {
+        StringBuilder text = new StringBuilder();
+        decode(file, new ByteArrayInputStream(limit.read(file)), text::append);
+        return text.toString();
+    }
+
+    /**
+     * Passes on the lines that are not empty, from a file of any size.
+     *
+     * @param nextStep for the error about a longer line
+     * @throws IllegalArgumentException with file, line and cause when the file is no such text
+     */
+    public static void forEachLine(Path file, int maxLineChars, String nextStep, Consumer<String> lines)
+            throws IOException {
+        StringBuilder line = new StringBuilder();
+        try (InputStream in = Files.newInputStream(file)) {
+            decode(file, in, piece -> {
+                for (int i = 0; i < piece.length(); i++) {
+                    char next = piece.charAt(i);
+                    if (next == '\n' || next == '\r') {
+                        passOn(line, lines);
+                    } else if (line.append(next).length() > maxLineChars) {
+                        throw new FileLimitException(
+                                file + " has a line of more than " + maxLineChars + " characters", nextStep);
+                    }
+                }
+            });
+        }
+        passOn(line, lines);
+    }
+
+    private static void passOn(StringBuilder line, Consumer<String> lines) {
+        if (!line.isEmpty()) {
+            lines.accept(line.toString());
+            line.setLength(0);
+        }
+    }
+
+    private interface TextSink {
+        void accept(String piece) throws IOException;
+    }
+
+    private static void decode(Path file, InputStream in, TextSink sink) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(CHUNK_BYTES);
+        boolean ended = fill(bytes, in);
+        short mark = bytes.limit() < Short.BYTES ? 0 : bytes.getShort(0);
+        Charset charset =
+                mark == (short) 0xfffe || mark == (short) 0xfeff ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
         CharsetDecoder decoder = charset.newDecoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
                 .onUnmappableCharacter(CodingErrorAction.REPORT);
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-        CoderResult result = decoder.decode(in, out, true);
-        String text = out.flip().toString();
-        if (result.isError()) {
-            throw new IllegalArgumentException(
-                    file + ":" + line(text) + ": not " + charset + " (" + column(text) + "); save the file as UTF-8");
+        CharBuffer chars = CharBuffer.allocate(CHUNK_BYTES);
+        TextPosition position = new TextPosition();
+        for (boolean first = true; ; first = false) {
+            CoderResult result = decoder.decode(bytes, chars.clear(), ended);
+            String piece = chars.flip().toString();
+            int zero = piece.indexOf('\0');
+            position.pass(result.isError() || zero < 0 ? piece : piece.substring(0, zero));
+            if (result.isError()) {
+                throw new IllegalArgumentException(file + ":" + position.line + ": not " + charset + " (character "
+                        + position.column + " of the line); save the file as UTF-8");
+            }
+            if (zero >= 0) {
+                throw new IllegalArgumentException(file + ":" + position.line
+                        + ": contains zero bytes, like UTF-16 without a byte order mark; save the file as UTF-8");
+            }
+            sink.accept(first && piece.indexOf(BYTE_ORDER_MARK) == 0 ? piece.substring(1) : piece);
+            if (ended) {
+                return;
+            }
+            ended = fill(bytes.compact(), in);
         }
-        int zero = text.indexOf('\0');
-        if (zero >= 0) {
-            throw new IllegalArgumentException(file + ":" + line(text.substring(0, zero))
-                    + ": contains zero bytes, like UTF-16 without a byte order mark; save the file as UTF-8");
+    }
+
+    /** Makes the buffer ready to be read, and returns whether the stream has ended. */
+    private static boolean fill(ByteBuffer bytes, InputStream in) throws IOException {
+        byte[] further = in.readNBytes(bytes.remaining());
+        boolean ended = bytes.put(further).hasRemaining();
+        bytes.flip();
+        return ended;
+    }
+
+    /** Of the next character, counted from 1. */
+    private static final class TextPosition {
+        long line = 1;
+        long column = 1;
+
+        void pass(String text) {
+            int lastBreak = text.lastIndexOf('\n');
+            line += text.chars().filter(character -> character == '\n').count();
+            column = lastBreak < 0 ? column + text.length() : text.length() - lastBreak;
         }
-        return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
     }
 
     /**
@@ -88,13 +164,5 @@ public final class TextFile {
                         Character.isSpaceChar(character) || Character.getType(character) == Character.FORMAT)
                 .mapToObj(character -> Character.getName(character).toLowerCase(Locale.ROOT))
                 .findFirst();
-    }
-
-    private static int line(String textBefore) {
-        return textBefore.split("\n", -1).length;
-    }
-
-    private static String column(String textBefore) {
-        return "character " + (textBefore.length() - textBefore.lastIndexOf('\n')) + " of the line";
     }
 }

@@ -14,7 +14,7 @@ public final class ZstdDictionary {
     public static final int LARGEST_BYTES = 112 << 10;
 
     /** More samples do not improve the dictionary, and need several times their size in memory. */
-    private static final int MOST_SAMPLE_BYTES = 16 << 20;
+    static final int MOST_SAMPLE_BYTES = 16 << 20;
 
     static {
         NativeLibraries.prepare();

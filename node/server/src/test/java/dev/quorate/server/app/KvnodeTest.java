@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.certificates.Authority;
 import dev.quorate.server.zstd.Carts;
 import java.io.PrintWriter;
+import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,10 +16,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The command line without a process of its own: what scripts and people get back. */
@@ -78,6 +82,56 @@ class KvnodeTest {
         assertThat(err.toString())
                 .contains(file + ":2: noed is not a setting; did you mean 'node'?")
                 .doesNotContain("Exception", "\tat ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "config check FILE",
+                "config show FILE",
+                "run --config FILE",
+                "restore --plan FILE --node n1",
+                "config dictionary --out OUT FILE"
+            })
+    void aFileBeyondItsLimitIsAUsageError(String command) throws Exception {
+        Path large = folder.resolve("large");
+        try (RandomAccessFile sparse = new RandomAccessFile(large.toFile(), "rw")) {
+            sparse.setLength(1 << 30);
+        }
+        for (Path file : List.of(large, Path.of("/dev/zero"))) {
+            Map<String, String> names =
+                    Map.of("FILE", file.toString(), "OUT", folder.resolve("out").toString());
+            String[] words = Stream.of(command.split(" "))
+                    .map(word -> names.getOrDefault(word, word))
+                    .toArray(String[]::new);
+
+            assertThat(run(words)).isEqualTo(Kvnode.EXIT_USAGE);
+        }
+        assertThat(err.toString())
+                .contains(large + " has 1073741824 bytes, and ", "/dev/zero has more than ", "Next: ");
+    }
+
+    @Test
+    void aConfigurationWithVeryDeepBracketsIsAUsageError() throws Exception {
+        Path file =
+                Files.writeString(folder.resolve("deep.yaml"), "storage: " + "[".repeat(20_000) + "]".repeat(20_000));
+
+        assertThat(run("config", "check", file.toString())).isEqualTo(Kvnode.EXIT_USAGE);
+        assertThat(err.toString()).startsWith(file + ":1: lists and mappings are nested more than 64 levels deep");
+    }
+
+    @Test
+    void samplesBeyondThoseThatTrainTheDictionaryAreMeasuredToo() throws Exception {
+        StringBuilder lines = new StringBuilder();
+        int count = 0;
+        while (lines.length() < 17 << 20) {
+            lines.append(Carts.cart(count++)).append('\n');
+        }
+        Path carts = Files.writeString(folder.resolve("carts"), lines);
+
+        assertThat(run("config", "dictionary", "--out=" + carts + ".zdict", "--lines", carts.toString()))
+                .isEqualTo(Kvnode.EXIT_OK);
+        assertThat(out.toString()).contains(" " + count + " samples ", " " + (Files.size(carts) - count) + " bytes;");
     }
 
     @Test

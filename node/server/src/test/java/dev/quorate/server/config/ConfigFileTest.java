@@ -458,7 +458,7 @@ class ConfigFileTest extends ConfigFileFixture {
                 .singleElement()
                 .asString()
                 .startsWith(where)
-                .contains("114689 bytes; a dictionary has at most 112KiB");
+                .contains("114689 bytes, and a dictionary has at most 112 KiB");
         assertThat(problems(LEAST + COMPRESSED.formatted(""))).containsExactly(where + ".dictionary is missing");
         assertThat(problems(LEAST + COMPRESSED.formatted("dictionary: none, level: 9")))
                 .anyMatch(problem -> problem.startsWith(where + ".level is not a setting"));
