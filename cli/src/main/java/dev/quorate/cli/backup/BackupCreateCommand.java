@@ -8,8 +8,8 @@ import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.cli.terminal.ShellWord;
@@ -145,7 +145,7 @@ final class BackupCreateCommand extends KvctlCommand {
                     ExitCode.FAILURE,
                     "cannot write the backup in " + folder + ", where "
                             + Quantities.bytes(folder.toFile().getUsableSpace()) + " are free: "
-                            + DurableFiles.cause(e),
+                            + FileErrors.cause(e),
                     "correct that; the same command continues the backup",
                     e);
         }

@@ -18,8 +18,8 @@ import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Quantities;
@@ -182,7 +182,7 @@ final class BackupRestoreCommand extends KvctlCommand {
                 say("so far: " + total.line("written"));
                 throw new CommandFailure(failure.exitCode(), failure.text(), journal.howToContinue(), failure);
             } catch (IOException e) {
-                throw new CommandFailure(ExitCode.FAILURE, DurableFiles.cause(e), journal.howToContinue(), e);
+                throw new CommandFailure(ExitCode.FAILURE, FileErrors.cause(e), journal.howToContinue(), e);
             }
         }
         return total.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;

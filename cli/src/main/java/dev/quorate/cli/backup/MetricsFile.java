@@ -1,12 +1,13 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 
 /**
@@ -29,12 +30,12 @@ public record MetricsFile(Path file, String kind) {
                 + " gauge\n" + name + "{cluster_id=\"" + clusterId + "\"} "
                 + start.getEpochSecond() + "\n";
         try {
-            // Not a durable file, which the exporter's user could not read.
-            Files.move(Files.writeString(DurableFiles.temporary(file), text), file, StandardCopyOption.ATOMIC_MOVE);
+            // The exporter runs as another user.
+            DurableFiles.replace(file, text, FileMode.BY_UMASK);
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    "the " + kind + " is complete, but " + file + " cannot be written: " + DurableFiles.cause(e),
+                    "the " + kind + " is complete, but " + file + " cannot be written: " + FileErrors.cause(e),
                     null,
                     e);
         }

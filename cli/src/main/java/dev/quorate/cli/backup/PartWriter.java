@@ -2,7 +2,8 @@ package dev.quorate.cli.backup;
 
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.google.protobuf.CodedOutputStream;
-import dev.quorate.cli.terminal.DurableFiles;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Part;
 import dev.quorate.proto.files.CheckedJson;
@@ -10,8 +11,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -24,9 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class PartWriter implements AutoCloseable {
     private static final int BUFFER_BYTES = 128 << 10;
 
-    private final Path file;
     private final Part.Builder part;
-    private final FileChannel channel;
+    private final DurableFiles.Draft draft;
     private final MessageDigest digest = CheckedJson.newDigest();
     private final OutputStream compressed;
     private final SortedMap<String, Long> keys = new TreeMap<>();
@@ -34,9 +32,9 @@ final class PartWriter implements AutoCloseable {
     /** @param part has its name and its range */
     PartWriter(Path folder, Part.Builder part) throws IOException {
         this.part = part;
-        file = folder.resolve(part.getName());
-        channel = DurableFiles.begin(file);
-        OutputStream staysOpen = new DigestOutputStream(Channels.newOutputStream(channel), digest) {
+        Path file = folder.resolve(part.getName());
+        draft = DurableFiles.begin(file, DurableFiles.temporary(file), FileMode.OWNER_ONLY);
+        OutputStream staysOpen = new DigestOutputStream(Channels.newOutputStream(draft.channel()), digest) {
             @Override
             public void close() {}
         };
@@ -63,19 +61,17 @@ final class PartWriter implements AutoCloseable {
             return null;
         }
         compressed.close();
-        part.setFileBytes(channel.size()).setSha256(HexFormat.of().formatHex(digest.digest()));
+        part.setFileBytes(draft.channel().size()).setSha256(HexFormat.of().formatHex(digest.digest()));
         keys.forEach(
                 (bucket, count) -> part.addCountsBuilder().setBucket(bucket).setKeys(count));
-        DurableFiles.publish(channel, file);
+        draft.replace();
         return part.build();
     }
 
     @Override
     public void close() throws IOException {
-        try (channel) {
+        try (draft) {
             compressed.close();
-        } finally {
-            Files.deleteIfExists(DurableFiles.temporary(file));
         }
     }
 }

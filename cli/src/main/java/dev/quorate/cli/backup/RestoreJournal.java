@@ -1,7 +1,8 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.backup.BackupChain.Piece;
-import dev.quorate.cli.terminal.DurableFiles;
+import dev.quorate.cli.terminal.FileErrors;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.RestoreProgress;
 import dev.quorate.proto.files.CheckedJson;
@@ -43,7 +44,7 @@ final class RestoreJournal {
             }
         } catch (IOException unusable) {
             progress.clear();
-            messages.accept("warning: " + DurableFiles.cause(unusable));
+            messages.accept("warning: " + FileErrors.cause(unusable));
         }
     }
 
@@ -97,11 +98,11 @@ final class RestoreJournal {
     private void save() {
         try {
             if (file != null) {
-                DurableFiles.createFolder(Objects.requireNonNull(file.getParent()));
+                DurableFiles.createPrivateFolder(Objects.requireNonNull(file.getParent()));
                 DurableFiles.replace(file, CheckedJson.bytesOf(progress.build()));
             }
         } catch (IOException e) {
-            messages.accept("warning: cannot record the progress (" + DurableFiles.cause(e)
+            messages.accept("warning: cannot record the progress (" + FileErrors.cause(e)
                     + "); after an interruption, add --resume");
             file = null;
         }

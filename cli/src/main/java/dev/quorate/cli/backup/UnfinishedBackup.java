@@ -2,9 +2,11 @@ package dev.quorate.cli.backup;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
+import dev.quorate.cli.terminal.FileLocks;
 import dev.quorate.cli.terminal.Quantities;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.CreateProgress;
 import dev.quorate.proto.backup.v1.Feed;
@@ -47,11 +49,11 @@ final class UnfinishedBackup implements AutoCloseable {
 
     /** @param fresh what a new backup begins with; one that is continued keeps its own */
     static UnfinishedBackup open(Path folder, Manifest fresh) throws IOException {
-        DurableFiles.createFolder(folder);
+        DurableFiles.createPrivateFolder(folder);
         requireUnused(folder);
         FileChannel lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
-            if (!DurableFiles.tryLock(lock)) {
+            if (!FileLocks.tryLock(lock)) {
                 throw CommandFailure.precondition(
                         "another kvctl is writing the backup in " + folder, "wait until it has ended");
             }
@@ -121,7 +123,7 @@ final class UnfinishedBackup implements AutoCloseable {
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    "cannot continue the backup: " + DurableFiles.cause(e),
+                    "cannot continue the backup: " + FileErrors.cause(e),
                     "begin again in a new folder",
                     e);
         }

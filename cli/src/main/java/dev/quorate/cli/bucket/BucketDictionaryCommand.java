@@ -36,7 +36,7 @@ final class BucketDictionaryCommand extends KvctlCommand {
                             "copy bucket-" + bucket.getId() + ".zdict from its data directory")
                     : new CommandFailure(ExitCode.NOT_FOUND, name + " has no dictionary; nothing was written", null);
         }
-        file.writeSecret(bucket.getDictionary().asReadOnlyByteBuffer());
+        file.writeSecret(bucket.getDictionary().toByteArray());
         wrote(file);
         return ExitCode.OK;
     }

@@ -20,6 +20,8 @@ import dev.quorate.cli.terminal.NewFile;
 import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.WidePrefix;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import java.io.BufferedWriter;
@@ -29,10 +31,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.Writer;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -131,17 +130,12 @@ public final class ExportCommand extends KvctlCommand {
     private void exportToFile(Pace pace) throws InterruptedException {
         NewFile.named(RawText.path(file), terminal());
         Path path = terminal().workingDirectory().resolve(RawText.path(file));
-        try {
-            Path unfinished = Files.createTempFile(path.resolveSibling("."), "export-", ".unfinished");
-            // For Ctrl-C.
-            unfinished.toFile().deleteOnExit();
-            try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                export(Channels.newOutputStream(channel), pace);
-                channel.force(true);
-                Files.move(unfinished, path);
-            } finally {
-                Files.deleteIfExists(unfinished);
-            }
+        Path unfinished = DurableFiles.uniqueTemporary(path);
+        // For Ctrl-C.
+        unfinished.toFile().deleteOnExit();
+        try (DurableFiles.Draft draft = DurableFiles.begin(path, unfinished, FileMode.OWNER_ONLY)) {
+            export(Channels.newOutputStream(draft.channel()), pace);
+            draft.create();
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE, "cannot write " + file + ": " + e.getMessage() + "; it was not created", null, e);

@@ -5,13 +5,10 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.NewFile;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -88,21 +85,7 @@ final class CertCaCommand extends CertCommand {
     /** In one step, since a node may read the file at any time; with its owner and mode, since the node must still be able to. */
     private static void replace(Path file, Authority authority) {
         try {
-            Path real = file.toRealPath();
-            Path fresh = Files.createTempFile(real.getParent(), "ca-", ".tmp");
-            try {
-                Files.writeString(fresh, authority.pem(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-                PosixFileAttributeView view = Files.getFileAttributeView(fresh, PosixFileAttributeView.class);
-                if (view != null) {
-                    PosixFileAttributes former = Files.readAttributes(real, PosixFileAttributes.class);
-                    view.setOwner(former.owner());
-                    view.setGroup(former.group());
-                    view.setPermissions(former.permissions());
-                }
-                Files.move(fresh, real, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(fresh);
-            }
+            DurableFiles.replaceKeepingAccess(file, authority.pem().getBytes(StandardCharsets.UTF_8));
         } catch (IOException failed) {
             throw new CommandFailure(
                     ExitCode.FAILURE,

@@ -2,7 +2,7 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.local.SecretFile;
+import dev.quorate.cli.terminal.Secrets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -64,8 +64,8 @@ public record Family(
         }
         SecureRandom random = new SecureRandom();
         return new Family(
-                SecretFile.randomHex(random, SEED_BYTES),
-                SecretFile.randomHex(random, KEY_BYTES),
+                Secrets.randomHex(random, SEED_BYTES),
+                Secrets.randomHex(random, KEY_BYTES),
                 buckets,
                 Map.of(),
                 Map.of());

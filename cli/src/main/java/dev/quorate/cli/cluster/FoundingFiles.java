@@ -3,9 +3,11 @@ package dev.quorate.cli.cluster;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Secrets;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -73,7 +75,7 @@ final class FoundingFiles {
                                 .findFirst()
                                 .orElseThrow();
         String shared = shared(clusterId, clusterNumber, family, addresses);
-        String token = SecretFile.randomHex(random, TOKEN_BYTES);
+        String token = Secrets.randomHex(random, TOKEN_BYTES);
         for (int number = 1; number <= addresses.size(); number++) {
             files.put(
                     folder.resolve("kvnode-n" + number + ".yaml"),
@@ -89,9 +91,9 @@ final class FoundingFiles {
                         file + " exists already; nothing was written", "choose another folder with --out");
             }
         }
-        Files.createDirectories(folder);
+        DurableFiles.createFolders(folder, FileMode.BY_UMASK);
         for (Map.Entry<Path, ByteString> file : files.entrySet()) {
-            SecretFile.write(file.getKey(), file.getValue().toByteArray());
+            DurableFiles.create(file.getKey(), file.getValue().toByteArray(), FileMode.OWNER_ONLY);
         }
         int owners = owners(addresses);
         if (family.replicasOfDefault() < owners) {

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
-import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -154,7 +154,7 @@ public final class LocalCluster implements ProxiedNetwork {
                     folder.configuration(node), configuration.yaml(cluster, node) + LocalSecurity.yaml(folder, node));
             for (Map.Entry<String, ByteString> file :
                     configuration.family().dictionaries().entrySet()) {
-                SecretFile.write(
+                DurableFiles.replace(
                         folder.nodeFolder(node).resolve(file.getKey()),
                         file.getValue().toByteArray());
             }

@@ -9,8 +9,8 @@ import dev.quorate.cli.program.ExitHook;
 import dev.quorate.cli.snapshot.MemberAddresses;
 import dev.quorate.cli.snapshot.SnapshotParts;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.proto.backup.v1.PartQuorum;
 import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.backup.v1.RunFile;
@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -129,7 +128,7 @@ public final class LocalRestore {
             }
         }
         restoreAll(cluster == null ? create(heap, fenceAbove) : cluster, salvage);
-        Files.move(folder.restorePlan(), folder.restoredPlan(), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(folder.restorePlan(), folder.restoredPlan());
         progress.accept(RestoreOptions.SWITCHED_OFF);
         progress.accept(FenceOption.note(fenceAbove));
     }

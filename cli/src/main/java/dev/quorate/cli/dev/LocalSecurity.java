@@ -6,10 +6,11 @@ import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
-import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.NewToken;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.proto.admin.v1.DeleteUserRequest;
 import dev.quorate.proto.admin.v1.PutUserRequest;
 import dev.quorate.proto.admin.v1.Right;
@@ -33,8 +34,8 @@ final class LocalSecurity {
     static void createAuthority(ClusterFolder top) throws IOException {
         if (!Files.exists(top.authority())) {
             Authority authority = Authority.create(Instant.now());
-            Files.writeString(top.publicAuthority(), authority.publicPem());
-            SecretFile.write(top.authority(), authority.pem());
+            DurableFiles.replace(top.publicAuthority(), authority.publicPem(), FileMode.BY_UMASK);
+            DurableFiles.replace(top.authority(), authority.pem());
         }
     }
 
@@ -78,6 +79,6 @@ final class LocalSecurity {
                 }
             }
         });
-        SecretFile.write(folder.token(), token.text() + "\n");
+        DurableFiles.replace(folder.token(), token.text() + "\n");
     }
 }

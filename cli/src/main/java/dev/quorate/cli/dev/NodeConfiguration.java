@@ -2,7 +2,7 @@ package dev.quorate.cli.dev;
 
 import dev.quorate.cli.cluster.Family;
 import dev.quorate.cli.local.ClusterFile;
-import dev.quorate.cli.local.SecretFile;
+import dev.quorate.cli.terminal.Secrets;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
     }
 
     static String newToken() {
-        return SecretFile.randomHex(new SecureRandom(), SECRET_BYTES);
+        return Secrets.randomHex(new SecureRandom(), SECRET_BYTES);
     }
 
     /** For a cluster without links. */

@@ -9,8 +9,8 @@ import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.PartitionOption;
@@ -137,7 +137,7 @@ public final class WatchCommand extends KeyCommand {
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    "cannot keep the cursor in " + cursorFile + ": " + DurableFiles.cause(e),
+                    "cannot keep the cursor in " + cursorFile + ": " + FileErrors.cause(e),
                     "correct that; the same command continues at the last cursor that was stored",
                     e);
         }

@@ -1,19 +1,20 @@
 package dev.quorate.cli.local;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileLocks;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileLimitException;
+import dev.quorate.files.FileMode;
+import dev.quorate.files.YamlDocument;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
@@ -21,7 +22,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -104,7 +104,12 @@ public final class ClusterFolder {
     public String readConfiguration(ClusterFile.Node node) throws IOException {
         Path file = configuration(node);
         try {
-            return Files.readString(file);
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(YamlDocument.SIZE.read(file)))
+                    .toString();
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (CharacterCodingException notUtf8) {
             throw new CommandFailure(
                     ExitCode.PRECONDITION,
@@ -353,19 +358,15 @@ public final class ClusterFolder {
      * of the same length overwrites the old one, so that a cluster can still start.
      */
     public void replace(Path file, String text) throws IOException {
-        Path temporary = temporary(file);
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         try {
-            Files.writeString(temporary, text, CREATE, TRUNCATE_EXISTING, WRITE, DSYNC);
+            DurableFiles.replace(file, bytes, FileMode.BY_UMASK);
         } catch (IOException full) {
-            Files.deleteIfExists(temporary);
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             if (!Files.exists(file) || Files.size(file) != bytes.length) {
                 throw full;
             }
-            Files.write(file, bytes, WRITE, DSYNC);
-            return;
+            DurableFiles.overwrite(file, bytes);
         }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     /**
@@ -413,7 +414,7 @@ public final class ClusterFolder {
         for (OwnerFile file : OwnerFile.values()) {
             Path path = configuredData(node).resolve(file.fileName());
             if (Files.exists(path)) {
-                writeSecret(path, file.naming(clusterId, Files.readAllBytes(path)));
+                DurableFiles.replace(path, file.naming(clusterId, Files.readAllBytes(path)));
             }
         }
     }
@@ -425,23 +426,18 @@ public final class ClusterFolder {
     }
 
     public void create() throws IOException {
-        Files.createDirectories(root);
+        DurableFiles.createPrivateFolder(root);
         ownerOnly(root);
     }
 
     public void createNodeFolder(ClusterFile.Node node) throws IOException {
-        ownerOnly(Files.createDirectories(nodeFolder(node)));
+        DurableFiles.createPrivateFolder(nodeFolder(node));
+        ownerOnly(nodeFolder(node));
     }
 
     /** Replaces the whole file, so that a node never reads half a configuration. */
     public void writeSecret(Path file, String text) throws IOException {
-        writeSecret(file, text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private void writeSecret(Path file, byte[] content) throws IOException {
-        Path temporary = temporary(file);
-        SecretFile.write(temporary, content);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.replace(file, text);
     }
 
     /**
@@ -518,7 +514,7 @@ public final class ClusterFolder {
             FileChannel channel = FileChannel.open(file, WRITE);
             // Another command may have deleted the cluster meanwhile, and a lock on a deleted file excludes no other
             // command.
-            if (locked(channel) && Files.exists(file) && Objects.equals(before, key(file))) {
+            if (FileLocks.tryLock(channel) && Files.exists(file) && Objects.equals(before, key(file))) {
                 return new Lock(channel);
             }
             channel.close();
@@ -526,14 +522,6 @@ public final class ClusterFolder {
             return null;
         }
         return null;
-    }
-
-    private static boolean locked(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException heldInThisProcess) {
-            return false;
-        }
     }
 
     private static @Nullable Object key(Path file) throws IOException {
@@ -584,13 +572,10 @@ public final class ClusterFolder {
 
     /** Also deletes a replacement that a killed process did not finish. The proxy writes one whenever a linked cluster goes. */
     private static void delete(Path file) throws IOException {
-        Files.deleteIfExists(temporary(file));
+        // Its name up to release 1.3.
+        Files.deleteIfExists(file.resolveSibling(file.getFileName() + ".new"));
         Files.deleteIfExists(DurableFiles.temporary(file));
         Files.deleteIfExists(file);
-    }
-
-    private static Path temporary(Path file) {
-        return file.resolveSibling(file.getFileName() + ".new");
     }
 
     /** For a temporary folder, in which the user keeps nothing. */

@@ -1,15 +1,12 @@
 package dev.quorate.cli.terminal;
 
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The file of {@code --out}. A shell empties the target of {@code >} even if the command then fails; this never touches a file that exists. */
@@ -46,26 +43,20 @@ public final class NewFile {
     }
 
     public void writeSecret(String text) {
-        writeSecret(StandardCharsets.UTF_8.encode(text));
+        writeSecret(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    public void writeSecret(ByteBuffer bytes) {
-        write(bytes, "rw-------");
+    public void writeSecret(byte[] bytes) {
+        write(bytes, FileMode.OWNER_ONLY);
     }
 
     public void writePublic(String text) {
-        write(StandardCharsets.UTF_8.encode(text), "rw-r--r--");
+        write(text.getBytes(StandardCharsets.UTF_8), FileMode.ALL_READ);
     }
 
-    private void write(ByteBuffer bytes, String mode) {
-        try (FileChannel file = FileChannel.open(
-                path,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)))) {
-            while (bytes.hasRemaining()) {
-                file.write(bytes);
-            }
-            file.force(true);
+    private void write(byte[] bytes, FileMode mode) {
+        try {
+            DurableFiles.create(path, bytes, mode);
         } catch (IOException failed) {
             throw new CommandFailure(
                     ExitCode.FAILURE,

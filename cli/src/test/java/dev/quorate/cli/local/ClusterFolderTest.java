@@ -72,7 +72,7 @@ class ClusterFolderTest {
         ClusterFolder folder = new ClusterFolder(temporary.resolve("dev"));
         folder.create();
         folder.write(CLUSTER);
-        Files.createDirectory(folder.root().resolve("cluster.json.new"));
+        Files.createDirectories(folder.root().resolve("cluster.json.tmp/in-the-way"));
         ClusterFile later = CLUSTER.with(SECOND.with(new ProcessIdentity(1234567, "boot/89")));
 
         folder.write(later);

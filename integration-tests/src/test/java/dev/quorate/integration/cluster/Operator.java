@@ -3,7 +3,7 @@ package dev.quorate.integration.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.certificates.Authority;
-import dev.quorate.cli.local.SecretFile;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.QuorateClient;
@@ -28,7 +28,7 @@ public final class Operator {
     static Operator withNewAuthority(Path folder) throws IOException {
         Operator operator = new Operator(Files.createDirectories(folder).toAbsolutePath());
         Authority authority = Authority.create(Instant.now());
-        SecretFile.write(operator.authority(), authority.pem());
+        DurableFiles.replace(operator.authority(), authority.pem());
         Files.writeString(operator.publicAuthority(), authority.publicPem());
         return operator;
     }

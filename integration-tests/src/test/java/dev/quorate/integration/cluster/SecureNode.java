@@ -3,7 +3,7 @@ package dev.quorate.integration.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.certificates.Authority;
-import dev.quorate.cli.local.SecretFile;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public record SecureNode(Cluster cluster, Path ca, String token) implements Auto
     public static SecureNode start(Path folder) throws IOException {
         Authority authority = Authority.create(Instant.now());
         Path key = Files.createDirectories(folder).resolve("ca.pem");
-        SecretFile.write(key, authority.pem());
+        DurableFiles.replace(key, authority.pem());
         Cluster cluster = Cluster.start(
                 folder, ClusterPlan.plaintextAtLevelOne(1, 72).inThisJvm().withSettings("tls: {ca: '" + key + "'}\n"));
         cluster.upgrade();

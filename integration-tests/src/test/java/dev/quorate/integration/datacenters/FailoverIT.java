@@ -4,7 +4,7 @@ import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.certificates.Authority;
-import dev.quorate.cli.local.SecretFile;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
@@ -64,7 +64,7 @@ class FailoverIT {
     @Test
     void clientsGoOnInWestWithTheirTokensAndANewEastIsFilled() throws Exception {
         Authority authority = Authority.create(Instant.now());
-        SecretFile.write(folder.resolve("ca.pem"), authority.pem());
+        DurableFiles.replace(folder.resolve("ca.pem"), authority.pem());
         Files.writeString(folder.resolve("ca.crt"), authority.publicPem());
         List<byte[]> samples = IntStream.range(0, 1000)
                 .mapToObj(number -> cart(number, "sample").getBytes(StandardCharsets.UTF_8))
@@ -227,7 +227,7 @@ class FailoverIT {
     }
 
     private void assertRefuses(String machine, String token) throws IOException {
-        SecretFile.write(folder.resolve("revoked.token"), token);
+        DurableFiles.replace(folder.resolve("revoked.token"), token);
         assertThat(kvctl("-e " + machine + " --ca ca.crt --token-file revoked.token get k1 --bucket carts")
                         .err())
                 .contains("TOKEN_UNKNOWN");

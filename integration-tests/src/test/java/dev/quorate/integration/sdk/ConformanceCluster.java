@@ -8,7 +8,7 @@ import dev.quorate.certificates.Authority;
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.faults.Pauses;
-import dev.quorate.cli.local.SecretFile;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
@@ -138,7 +138,7 @@ final class ConformanceCluster implements AutoCloseable {
         Path otherCa = Files.writeString(
                 folder.resolve("other.crt"), Authority.create(Instant.now()).publicPem());
         Path certificate = folder.resolve("shop.pem");
-        SecretFile.write(certificate, secure.administer("cert client shop") + "\n");
+        DurableFiles.replace(certificate, secure.administer("cert client shop") + "\n");
         placeholders.putAll(Map.of(
                 "%NOBODY",
                 "127.0.0.1:" + FreePorts.next(),
