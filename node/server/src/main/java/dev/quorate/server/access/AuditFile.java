@@ -1,18 +1,18 @@
 package dev.quorate.server.access;
 
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.LogRateLimit;
 import dev.quorate.server.system.SystemClock;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends lines to a file, beside the event loop. It opens the file for each line, so a rotation needs no signal. A line that cannot be written
+ * Appends lines to a file and syncs it, beside the event loop. It opens the file for each write, so a rotation needs no signal. A line that cannot be written
  * goes to the node's log instead: a full disk must neither lose it nor keep an operator from repairing the cluster.
  */
 public final class AuditFile implements Consumer<String>, AutoCloseable {
@@ -33,8 +33,8 @@ public final class AuditFile implements Consumer<String>, AutoCloseable {
 
     private final Path file;
     private final Consumer<String> otherwise;
-    private final ThreadPoolExecutor writer =
-            Daemons.pool("audit", 1, IDLE_SECONDS, new ArrayBlockingQueue<>(QUEUE_LINES));
+    private final BlockingQueue<String> waiting = new ArrayBlockingQueue<>(QUEUE_LINES);
+    private final ThreadPoolExecutor writer = Daemons.pool("audit", 1, IDLE_SECONDS, new ArrayBlockingQueue<>(1));
     private final LogRateLimit warnings = new LogRateLimit(new SystemClock(), Duration.ofSeconds(10));
     private final AtomicLong diverted = new AtomicLong();
 
@@ -54,16 +54,30 @@ public final class AuditFile implements Consumer<String>, AutoCloseable {
 
     @Override
     public void accept(String line) {
+        if (!waiting.offer(line)) {
+            divert(line, QUEUE_LINES + " lines wait for it");
+            return;
+        }
         try {
-            writer.execute(() -> {
-                try {
-                    append(line + "\n");
-                } catch (IOException failed) {
-                    divert(line, failed.toString());
-                }
-            });
-        } catch (RejectedExecutionException full) {
-            divert(line, writer.isShutdown() ? "the node stops" : QUEUE_LINES + " lines wait for it");
+            writer.execute(this::appendWaiting);
+        } catch (RejectedExecutionException refused) {
+            // Unless the node stops, a task is waiting already, and will take this line too.
+            if (writer.isShutdown() && waiting.remove(line)) {
+                divert(line, "the node stops");
+            }
+        }
+    }
+
+    /** All lines share one sync, so that a slow disk keeps up with a burst. */
+    private void appendWaiting() {
+        List<String> lines = new ArrayList<>();
+        waiting.drainTo(lines);
+        try {
+            if (!lines.isEmpty()) {
+                append(String.join("\n", lines) + "\n");
+            }
+        } catch (IOException failed) {
+            lines.forEach(line -> divert(line, failed.toString()));
         }
     }
 
@@ -73,14 +87,7 @@ public final class AuditFile implements Consumer<String>, AutoCloseable {
     }
 
     private void append(String text) throws IOException {
-        try (FileChannel out = FileChannel.open(
-                file,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
-            for (ByteBuffer bytes = StandardCharsets.UTF_8.encode(text); bytes.hasRemaining(); ) {
-                out.write(bytes);
-            }
-        }
+        DurableFiles.append(file, text.getBytes(StandardCharsets.UTF_8), FileMode.GROUP_READS);
     }
 
     private synchronized void divert(String line, String why) {

@@ -6,12 +6,12 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.config.Tuning;
 import dev.quorate.server.grpc.join.JoinClient;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.system.DamageAdvice;
-import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.FounderFile;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
@@ -135,7 +135,7 @@ final class ClusterSettingsLoader {
             Optional<Bytes> kept =
                     Files.exists(file) ? Optional.of(Bytes.owning(Files.readAllBytes(file))) : Optional.empty();
             if (kept.isEmpty() && bucket.compresses()) {
-                DurableFile.write(file, bucket.dictionary().unsafeArray());
+                DurableFiles.replace(file, bucket.dictionary().unsafeArray());
             } else if (kept.isPresent() && !kept.get().equals(bucket.dictionary())) {
                 throw new IdentityException("the values of bucket '" + bucket.name()
                         + "' on this node need dictionary "

@@ -1,12 +1,12 @@
 package dev.quorate.server.app;
 
 import dev.quorate.certificates.Authority;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.grpc.warmup.WarmUpClient;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.system.Daemons;
-import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.Port;
 import io.grpc.ChannelCredentials;
@@ -62,7 +62,7 @@ final class ScratchCluster implements AutoCloseable {
         this.loops = loops;
         this.fatal = fatal;
         Authority authority = Authority.create(Instant.now());
-        DurableFile.write(folder.resolve("ca.pem"), authority.pem().getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(folder.resolve("ca.pem"), authority.pem().getBytes(StandardCharsets.UTF_8));
         this.admin = TlsChannelCredentials.newBuilder()
                 .trustManager(authority.trustManager())
                 .keyManager(authority

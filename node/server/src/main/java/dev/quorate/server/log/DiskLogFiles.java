@@ -1,6 +1,7 @@
 package dev.quorate.server.log;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.system.DiskBlocks;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -181,14 +182,7 @@ public final class DiskLogFiles implements LogFiles {
 
     @Override
     public void syncDirectory() throws IOException {
-        syncDirectory(directory);
-    }
-
-    /** Makes what was created, renamed or deleted in a directory durable. */
-    public static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFiles.sync(directory);
     }
 
     /**

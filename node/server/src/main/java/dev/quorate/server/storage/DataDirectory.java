@@ -1,5 +1,7 @@
 package dev.quorate.server.storage;
 
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.JoinedFile;
 import java.io.IOException;
@@ -8,7 +10,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -25,8 +26,7 @@ public final class DataDirectory {
 
     /** For its owner only, unless it exists. */
     public static Path create(Path directory) throws IOException {
-        return Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        return DurableFiles.createFolders(directory, FileMode.OWNER_ONLY);
     }
 
     /**

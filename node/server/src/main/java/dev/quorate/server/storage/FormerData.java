@@ -1,18 +1,16 @@
 package dev.quorate.server.storage;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.server.system.DurableFile;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.JoinedFile;
 import dev.quorate.server.system.RecoverFile;
 import dev.quorate.server.system.SalvageFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +63,7 @@ public final class FormerData {
         for (int number = 2; Files.exists(directory.resolve(name)); number++) {
             name = wanted + "." + number;
         }
-        DurableFile.write(directory.resolve(MARK), name.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(directory.resolve(MARK), name.getBytes(StandardCharsets.UTF_8));
         complete(directory);
     }
 
@@ -84,10 +82,10 @@ public final class FormerData {
             for (Path file : files) {
                 Files.move(file, folder.resolve(file.getFileName()));
             }
-            sync(folder);
-            sync(directory);
+            DurableFiles.sync(folder);
+            DurableFiles.sync(directory);
             Files.delete(mark);
-            sync(directory);
+            DurableFiles.sync(directory);
             LOG.warn("moved the former data to {}; this node asks the cluster to admit it with an empty disk", folder);
         }
     }
@@ -132,11 +130,5 @@ public final class FormerData {
             files.forEach(found::add);
         }
         return found;
-    }
-
-    static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }

@@ -7,7 +7,7 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.version.CorruptRecordException;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
-import dev.quorate.server.system.DurableFile;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -84,26 +84,19 @@ public final class RescueFiles {
 
     /** On disk when it returns. Without records, the file is deleted. */
     public void write(String name, List<StoredRecord> records) throws IOException {
-        createFolder();
+        DataDirectory.create(folder);
         if (records.isEmpty()) {
             Files.deleteIfExists(folder.resolve(name + SUFFIX));
-            FormerData.sync(folder);
+            DurableFiles.sync(folder);
         } else {
-            DurableFile.write(folder.resolve(name + SUFFIX), encode(records).unsafeArray());
+            DurableFiles.replace(folder.resolve(name + SUFFIX), encode(records).unsafeArray());
         }
     }
 
     /** Leaves a file that cannot be read, so that the status names it until an operator discards it. */
     public void markIncomplete(String name) throws IOException {
-        createFolder();
-        DurableFile.write(folder.resolve(name + "-incomplete" + SUFFIX), new byte[0]);
-    }
-
-    /** An operator may have put a link to another volume in its place. */
-    private void createFolder() throws IOException {
-        if (!Files.isDirectory(folder)) {
-            FormerData.sync(DataDirectory.create(folder).resolve(".."));
-        }
+        DataDirectory.create(folder);
+        DurableFiles.replace(folder.resolve(name + "-incomplete" + SUFFIX), new byte[0]);
     }
 
     Bytes encode(List<StoredRecord> records) {

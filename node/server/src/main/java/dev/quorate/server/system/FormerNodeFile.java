@@ -1,6 +1,7 @@
 package dev.quorate.server.system;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +15,7 @@ public final class FormerNodeFile {
     private FormerNodeFile() {}
 
     public static void write(Path directory, NodeId former) throws IOException {
-        DurableFile.write(directory.resolve(NAME), (former + "\n").getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(directory.resolve(NAME), (former + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Null if there is no such file, or it is damaged. */

@@ -1,6 +1,7 @@
 package dev.quorate.server.system;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ public final class FounderFile {
 
     /** Call before the data moves. The mark has no effect until it has moved. */
     public static void write(Path directory, NodeId founder) throws IOException {
-        DurableFile.write(directory.resolve(NAME), text(founder));
+        DurableFiles.replace(directory.resolve(NAME), text(founder));
     }
 
     /** Whether that founder has been admitted with this directory, or has to ask for that. */

@@ -1,8 +1,10 @@
 package dev.quorate.server.system;
 
+import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +28,9 @@ public final class IdentityFile implements BootSource {
     public static final String NAME = "identity";
 
     /** Some nodes filled the file up with newlines. */
+    /** What a disk writes as a whole or not at all, also when the power fails. */
+    private static final int SECTOR_BYTES = 512;
+
     private static final Pattern FORM = Pattern.compile("quorate-identity 1\n"
             + "cluster ([0-9a-f-]{36})\n"
             + "node (n[0-9]{1,9})\n"
@@ -155,14 +160,15 @@ public final class IdentityFile implements BootSource {
     private static void write(Path file, Identity identity) throws IOException {
         byte[] text = identity.text();
         try {
-            DurableFile.write(file, text);
+            DurableFiles.replaceInOwnBlock(file, text);
         } catch (IOException full) {
             if (!Files.exists(file)) {
                 throw full;
             }
             // A node with a full disk still starts: it serves reads, and accepts the deletions that make room.
+            Check.state(text.length <= SECTOR_BYTES, "%d bytes are more than a sector", text.length);
             try {
-                DurableFile.overwrite(file, text);
+                DurableFiles.overwrite(file, text);
             } catch (IOException alsoFailed) {
                 full.addSuppressed(alsoFailed);
                 throw full;

@@ -1,5 +1,6 @@
 package dev.quorate.server.system;
 
+import dev.quorate.files.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +85,7 @@ public enum JoinedFile {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(HEAD_BYTES + body.length);
         bytes.writeBytes(("quorate-joined 1 " + checksum(body) + "\n").getBytes(StandardCharsets.ISO_8859_1));
         bytes.writeBytes(body);
-        DurableFile.write(dir.resolve(fileName), bytes.toByteArray());
+        DurableFiles.replace(dir.resolve(fileName), bytes.toByteArray());
     }
 
     public void delete(Path dir) throws IOException {
@@ -106,7 +107,7 @@ public enum JoinedFile {
     }
 
     public static void writeUuid(Path dir, String uuid) throws IOException {
-        DurableFile.write(dir.resolve(UUID_NAME), (uuid + "\n").getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(dir.resolve(UUID_NAME), (uuid + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     static String checksum(byte[] content) {

@@ -1,5 +1,6 @@
 package dev.quorate.server.system;
 
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public final class RecoverFile {
 
     /** For a storage that is about to give up the end of its commit log, which makes the directory an older copy of itself. */
     public void declareOldCopy() throws IOException {
-        DurableFile.write(file, new byte[0]);
+        DurableFiles.replace(file, new byte[0]);
     }
 
     public boolean exists() {

@@ -1,5 +1,6 @@
 package dev.quorate.server.system;
 
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ public final class SalvageFile {
                     + " holds no data of a node, so the node was not started. Next: set storage.dir to the damaged"
                     + " directory, or leave out --salvage to start empty");
         }
-        DurableFile.write(file, new byte[0]);
+        DurableFiles.replace(file, new byte[0]);
     }
 
     public boolean exists() {

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,5 +71,18 @@ class AuditTest {
         assertThat(folder.resolve("rotated/audit")).hasContent("first");
         assertThat(log).containsExactly("second");
         assertThat(path).hasContent("third");
+    }
+
+    @Test
+    void aBurstOfLinesIsWrittenInOrder(@TempDir Path logs) throws IOException {
+        List<String> burst =
+                IntStream.range(0, 1000).mapToObj(number -> "line " + number).toList();
+        Path path = logs.resolve("audit");
+
+        try (AuditFile file = new AuditFile(path, line -> {})) {
+            burst.forEach(file);
+            await().until(() -> Files.readAllLines(path).equals(burst));
+            assertThat(file.divertedLines()).isZero();
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.testing.Patience;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ class IdentityFileTest {
                 .contains("boot %016x\n".formatted(identity.current()));
         assertThat(Files.getPosixFilePermissions(dir.resolve(IdentityFile.NAME)))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(dir.resolve("identity.new")).doesNotExist();
+        assertThat(dir.resolve("identity.tmp")).doesNotExist();
     }
 
     @Test
@@ -181,7 +182,8 @@ class IdentityFileTest {
         assertThat(Files.readString(file)).matches(OLDER_FORM);
 
         Files.writeString(file, filledUp, StandardOpenOption.APPEND);
-        Files.createDirectories(dir.resolve(IdentityFile.NAME + ".new").resolve("in-the-way"));
+        Files.createDirectories(
+                dir.resolve(IdentityFile.NAME + DurableFiles.TEMPORARY).resolve("in-the-way"));
         assertThat(IdentityFile.open(dir, CLUSTER, NODE, HERE).startNo()).isEqualTo(3);
         assertThat(Files.readString(file)).matches(OLDER_FORM);
     }
@@ -190,7 +192,8 @@ class IdentityFileTest {
     @Test
     void withoutRoomForACopyEveryStartStillHasAGreaterNumber() throws Exception {
         long before = IdentityFile.open(dir, CLUSTER, NODE, HERE).current();
-        Files.createDirectories(dir.resolve(IdentityFile.NAME + ".new").resolve("in-the-way"));
+        Files.createDirectories(
+                dir.resolve(IdentityFile.NAME + DurableFiles.TEMPORARY).resolve("in-the-way"));
         for (int start = 2; start <= 20; start++) {
             IdentityFile identity = IdentityFile.open(dir, CLUSTER, NODE, HERE);
             assertThat(identity.startNo()).isEqualTo(start);

@@ -3,8 +3,8 @@ package dev.quorate.server.storage.damage;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.log.CorruptStorageException;
-import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.LmdbFile;
 import dev.quorate.server.storage.LmdbFile.FileHeader;
@@ -13,11 +13,9 @@ import dev.quorate.server.storage.lmdb.TableSums;
 import dev.quorate.server.storage.lmdb.TablesCopy;
 import dev.quorate.server.storage.lmdb.TreePages;
 import dev.quorate.server.system.DamageAdvice;
-import dev.quorate.server.system.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Objects;
 import org.lmdbjava.LmdbException;
@@ -45,7 +43,7 @@ public final class DataFileRepair {
     /** For a process that has to end because LMDB has met a damaged page. Returns the error with the next step. */
     public static CorruptStorageException askOfNextStart(Path file, Throwable finding) {
         try {
-            DurableFile.write(file.resolveSibling(CHECK_ALL), new byte[0]);
+            DurableFiles.replace(file.resolveSibling(CHECK_ALL), new byte[0]);
         } catch (IOException unwritable) {
             finding.addSuppressed(unwritable);
         }
@@ -107,8 +105,7 @@ public final class DataFileRepair {
             try (RepairedFile copy = new RepairedFile(DataDirectory.create(folder), mapBytes)) {
                 fill(copy, pages, check);
             }
-            Files.move(LmdbFile.ofEnvironment(folder), file, StandardCopyOption.ATOMIC_MOVE);
-            DiskLogFiles.syncDirectory(Objects.requireNonNull(file.getParent()));
+            DurableFiles.rename(LmdbFile.ofEnvironment(folder), file);
         } catch (IOException | LmdbException failure) {
             throw new IOException(
                     file + " is damaged (" + findings + "), and its sound tables cannot be copied: "

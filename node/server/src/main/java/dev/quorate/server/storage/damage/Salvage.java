@@ -1,6 +1,6 @@
 package dev.quorate.server.storage.damage;
 
-import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.runs.RangeId;
 import dev.quorate.server.storage.runs.RunInfo;
@@ -35,7 +35,7 @@ public final class Salvage {
         if (wanted) {
             Path folder = DataDirectory.create(Objects.requireNonNull(file.getParent()));
             if (makeReadable(file, run.fileBytes())) {
-                DiskLogFiles.syncDirectory(folder);
+                DurableFiles.sync(folder);
                 damagedRuns.add(run);
             }
         }

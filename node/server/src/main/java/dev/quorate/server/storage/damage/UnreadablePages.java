@@ -1,6 +1,8 @@
 package dev.quorate.server.storage.damage;
 
 import dev.quorate.core.runtime.Watched;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.storage.LmdbFile;
 import dev.quorate.server.storage.runs.RunFolder;
@@ -11,7 +13,6 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -74,19 +75,13 @@ public final class UnreadablePages {
     }
 
     private static long replaceByCopy(Path file) throws IOException {
-        Path copy = file.resolveSibling("salvaged.new");
-        Files.deleteIfExists(copy);
-        long replaced;
         try (FileChannel from = FileChannel.open(file);
-                FileChannel to = FileChannel.open(
-                        copy,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            replaced = copyReadable(from, to);
-            to.force(true);
+                DurableFiles.Draft copy =
+                        DurableFiles.begin(file, file.resolveSibling("salvaged.new"), FileMode.OWNER_ONLY)) {
+            long replaced = copyReadable(from, copy.channel());
+            copy.replace();
+            return replaced;
         }
-        Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
-        return replaced;
     }
 
     /** Copies a file, with zeros in place of each page that cannot be read. Returns the bytes that were replaced. */

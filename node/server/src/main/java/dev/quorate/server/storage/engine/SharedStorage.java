@@ -5,6 +5,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.CommitLog.FormerRun;
 import dev.quorate.server.log.CorruptStorageException;
@@ -113,7 +114,7 @@ final class SharedStorage {
         this.scratch = new ScratchFiles(config.directory());
         this.disk = new DiskSpace(config.directory(), config.diskReserveBytes(), config.diskReservePercent());
         Path lmdbDirectory = DataDirectory.create(config.directory().resolve("lmdb"));
-        DiskLogFiles.syncDirectory(config.directory());
+        DurableFiles.sync(config.directory());
         this.replayed = new MemoryTables(config.memoryTableBytes());
         SyncedMark mark = new SyncedMark(lmdbDirectory);
         this.diskWatcher = new DiskWatcher(realFiles, disk, mark, this::fatal);

@@ -3,6 +3,7 @@ package dev.quorate.server.storage.lmdb;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.LmdbFile;
@@ -11,7 +12,6 @@ import dev.quorate.server.storage.runs.Run;
 import dev.quorate.server.storage.runs.RunInfo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -99,7 +99,7 @@ public final class PinnedTables implements AutoCloseable {
         } finally {
             copy.close();
         }
-        Files.move(LmdbFile.ofEnvironment(folder), file);
+        DurableFiles.rename(LmdbFile.ofEnvironment(folder), file);
         FileTree.delete(folder);
     }
 

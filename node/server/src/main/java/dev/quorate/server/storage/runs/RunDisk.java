@@ -1,6 +1,6 @@
 package dev.quorate.server.storage.runs;
 
-import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ public interface RunDisk {
     }
 
     default void syncDirectory(Path directory) throws IOException {
-        DiskLogFiles.syncDirectory(directory);
+        DurableFiles.sync(directory);
     }
 
     default void delete(Path file) throws IOException {

@@ -1,6 +1,6 @@
 package dev.quorate.server.storage.snapshot;
 
-import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.lmdb.LmdbTables;
@@ -119,8 +119,8 @@ final class PartCopy {
             totalEntries = pinned.entries();
             workingSinceNanos = System.nanoTime();
             pinned.copyTo(file, this::giveWay, copiedEntries::addAndGet);
-            DiskLogFiles.syncDirectory(runFolder);
-            DiskLogFiles.syncDirectory(folder.path());
+            DurableFiles.sync(runFolder);
+            DurableFiles.sync(folder.path());
             var copied =
                     new PartFiles.CopiedTables(name.tables(), Files.size(file), PartFiles.crc32c(file, bytes -> {}));
             return new TakenPart(beganMillis, new PartFiles(copied, runs), pinned.meta());

@@ -1,10 +1,9 @@
 package dev.quorate.server.storage.snapshot;
 
-import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.lmdb.TablesCopy;
 import dev.quorate.server.storage.runs.RunFolder;
-import dev.quorate.server.system.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -46,7 +45,7 @@ public record PartFolder(Path path) {
 
     /** Such a part goes when its upload has ended in any way, or failed uploads would fill the disk. */
     public void markForUpload() throws IOException {
-        DurableFile.write(uploadMark(), new byte[0]);
+        DurableFiles.replace(uploadMark(), new byte[0]);
     }
 
     boolean isForUpload() {
@@ -73,7 +72,7 @@ public record PartFolder(Path path) {
     void delete() throws IOException {
         for (Path list : lists()) {
             Files.delete(list);
-            DiskLogFiles.syncDirectory(path);
+            DurableFiles.sync(path);
         }
         FileTree.delete(path);
     }

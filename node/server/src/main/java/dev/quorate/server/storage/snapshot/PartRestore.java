@@ -1,7 +1,8 @@
 package dev.quorate.server.storage.snapshot;
 
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.DirectoryLock;
 import dev.quorate.server.storage.FileTree;
@@ -11,7 +12,6 @@ import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.server.storage.lmdb.RestoredTables;
 import dev.quorate.server.storage.runs.RunDisk;
 import dev.quorate.server.storage.runs.RunFolder;
-import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -19,12 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -59,7 +55,7 @@ public final class PartRestore implements AutoCloseable {
 
     /** For a node that has fetched its part while its empty storage was open: {@link #begin} will discard that storage. */
     public static void claim(Path directory) throws IOException {
-        DurableFile.write(directory.resolve(MARK), new byte[0]);
+        DurableFiles.replace(directory.resolve(MARK), new byte[0]);
     }
 
     /** Refuses a directory with any file of a node, unless an unfinished restore has left it there. Snapshots may stay. */
@@ -97,8 +93,8 @@ public final class PartRestore implements AutoCloseable {
             }
         }
         Files.deleteIfExists(LmdbFile.ofEnvironment(lmdb));
-        DiskLogFiles.syncDirectory(directory);
-        DurableFile.write(mark, source.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.sync(directory);
+        DurableFiles.replace(mark, source.getBytes(StandardCharsets.UTF_8));
         NativeLibraries.prepare(directory);
         DataDirectory.turnOffCopyOnWrite(directory);
         DataDirectory.create(lmdb);
@@ -129,7 +125,7 @@ public final class PartRestore implements AutoCloseable {
             copy(folder.resolve(run.path()), runs.file(run.id()), salvage, restored);
         }
         copy(folder.resolve(files.tables().path()), LmdbFile.ofEnvironment(lmdb), false, restored);
-        DiskLogFiles.syncDirectory(runFolder);
+        DurableFiles.sync(runFolder);
     }
 
     /** A link shares its owner and its permissions, which a node must not have to change in the part. */
@@ -143,9 +139,7 @@ public final class PartRestore implements AutoCloseable {
             return false;
         }
         // The tool that fetched the part may have left it in the page cache.
-        try (FileChannel channel = FileChannel.open(target)) {
-            channel.force(true);
-        }
+        DurableFiles.sync(target);
         return true;
     }
 
@@ -161,12 +155,9 @@ public final class PartRestore implements AutoCloseable {
     /** The file has its name only when it is whole. It keeps its time, so that later snapshots give it the same name. */
     private static void copy(Path source, Path target, boolean salvage, LongConsumer copied) throws IOException {
         Path unfinished = target.resolveSibling("copy.new");
-        Files.deleteIfExists(unfinished);
         try (FileChannel from = FileChannel.open(source);
-                FileChannel to = FileChannel.open(
-                        unfinished,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+                DurableFiles.Draft draft = DurableFiles.begin(target, unfinished, FileMode.OWNER_ONLY)) {
+            FileChannel to = draft.channel();
             if (salvage) {
                 UnreadablePages.copyReadable(from, to);
                 copied.accept(from.size());
@@ -177,22 +168,21 @@ public final class PartRestore implements AutoCloseable {
                 }
             }
             Files.setLastModifiedTime(unfinished, Files.getLastModifiedTime(source));
-            to.force(true);
+            draft.replace();
         }
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Call after {@link #bring}, or without it for a node that starts empty. */
     public void store(WriteBatch changes, int level) throws IOException {
         RestoredTables.prepare(lmdb, changes, level);
-        DiskLogFiles.syncDirectory(lmdb);
+        DurableFiles.sync(lmdb);
     }
 
     /** Call when the directory also has the node's identity and settings. */
     public void complete() throws IOException {
-        DiskLogFiles.syncDirectory(directory);
+        DurableFiles.sync(directory);
         Files.delete(directory.resolve(MARK));
-        DiskLogFiles.syncDirectory(directory);
+        DurableFiles.sync(directory);
     }
 
     @Override

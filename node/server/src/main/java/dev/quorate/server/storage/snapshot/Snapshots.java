@@ -1,7 +1,7 @@
 package dev.quorate.server.storage.snapshot;
 
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.FormerData;
@@ -9,7 +9,6 @@ import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.space.Headroom;
 import dev.quorate.server.storage.space.SpaceKeeper;
 import dev.quorate.server.system.Daemons;
-import dev.quorate.server.system.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,8 +173,8 @@ public final class Snapshots {
         requireRoom();
         part.delete();
         DataDirectory.create(part.path());
-        DiskLogFiles.syncDirectory(folder);
-        DiskLogFiles.syncDirectory(disk.directory());
+        DurableFiles.sync(folder);
+        DurableFiles.sync(disk.directory());
         PartCopy copy = new PartCopy(name, part, tables, disk, room, flushes);
         unfinished = copy;
         awaitedAtNanos = System.nanoTime();
@@ -246,7 +245,7 @@ public final class Snapshots {
     /** Call when {@link #progress} has shown that the part is taken. It is durable when this returns. */
     public void finish(String id, byte[] list) throws IOException {
         PartCopy copy = require(id);
-        DurableFile.write(copy.folder.path().resolve(copy.name.list()), list);
+        DurableFiles.replace(copy.folder.path().resolve(copy.name.list()), list);
         unfinished = null;
         LOG.info("snapshot {} is in {}", copy.name.snapshot(), copy.folder.path());
     }
@@ -261,7 +260,7 @@ public final class Snapshots {
             discardUnfinished();
         }
         part.delete();
-        DiskLogFiles.syncDirectory(folder);
+        DurableFiles.sync(folder);
         measure();
         disk.measure();
         room.look();
