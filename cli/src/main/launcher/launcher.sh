@@ -13,7 +13,7 @@ server_jars="$home/node/server/target"
 options_folder="$home/node/server/src/main/conf"
 launcher_sources="pom.xml proto/kv/pom.xml proto/peer/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
     node/server/pom.xml node/server/src/main/java node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main
-    cli/pom.xml cli/src/main/java certificates/pom.xml certificates/src/main redis/pom.xml redis/src/main"
+    cli/pom.xml cli/src/main/java certificates/pom.xml certificates/src/main files/pom.xml files/src/main redis/pom.xml redis/src/main"
 # Of kvctl bench and kvctl sim, which are built only if the launcher sets with_tools.
 tools_sources="node/simulation/pom.xml node/simulation/src/main benchmarks/pom.xml benchmarks/src/main"
 with_tools=
@@ -186,6 +186,12 @@ run_maven() {
     fi
 }
 
+# Puts these files, or the names in these folders, on the disk. Otherwise a loss of power could keep the name of a file without its content. Without this
+# program, or with a file that is missing, the launcher works all the same.
+make_durable() {
+    sync "$@" 2>/dev/null || :
+}
+
 build() {
     take_lock lock || die "$home has to be built, and nothing can be written there" \
         "let its owner run ./mvnw -DskipTests package; KVCTL_BUILD=never and KVNODE_BUILD=never use what is built"
@@ -208,7 +214,12 @@ build() {
         : >"$launcher_state/building"
         run_maven
         [ -n "$only_tools" ] || rm -f "$launcher_state"/*.jsa "$launcher_state"/*.aot "$launcher_state"/*.classpath "$launcher_state"/*.off
+        # The stamp must not outlast what it stands for.
+        make_durable "$home"/*/target/quorate-*.jar "$home"/node/*/target/quorate-*.jar "$home"/proto/*/target/quorate-*.jar \
+            "$cli_jars"/*.classpath "$tools_jars"/*.classpath "$server_jars"/*.classpath "$home"/*/target "$home"/node/*/target "$home"/proto/*/target \
+            "$launcher_state/building"
         mv "$launcher_state/building" "$launcher_state/built"
+        make_durable "$launcher_state"
     fi
     release_lock
 }
@@ -368,7 +379,9 @@ make_archive() {
         chmod a+r "$target.recording"
         rm -f "$launcher_state/$archive_name"
         printf '%s\n' "$classpath" >"$launcher_state/$archive_name.classpath"
+        make_durable "$target.recording" "$launcher_state/$archive_name.classpath"
         mv "$target.recording" "$launcher_state/$archive_name"
+        make_durable "$launcher_state"
     elif class_path "$1" && [ ! "$newest" -nt "$target.jars" ]; then
         : >"$target.off"
         echo "$program: $1 starts slower, because its class archive could not be made: see $target.log" >&2
