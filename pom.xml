@@ -25,6 +25,8 @@
     <module>proto/tests</module>
     <module>testing</module>
     <module>testing/tests</module>
+    <module>files</module>
+    <module>files/tests</module>
     <module>certificates</module>
     <module>certificates/tests</module>
     <module>node</module>
@@ -173,6 +175,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>

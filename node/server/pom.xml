@@ -14,6 +14,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>

@@ -3,10 +3,10 @@ package dev.quorate.benchmarks.cluster;
 import dev.quorate.certificates.Authority;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
-import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -36,7 +36,7 @@ final class ClusterSetup {
         if (shape.tls()) {
             folder.create();
             Files.writeString(folder.publicAuthority(), AUTHORITY.publicPem());
-            SecretFile.write(folder.authority(), AUTHORITY.pem());
+            DurableFiles.replace(folder.authority(), AUTHORITY.pem());
         }
     }
 
@@ -49,7 +49,7 @@ final class ClusterSetup {
             kvctl(asked, "cluster", "secure", "--yes");
             kvctl(asked, "user", "rm", "anonymous");
             Files.deleteIfExists(folder.token());
-            SecretFile.write(folder.token(), kvctl(asked, "user", "add", "bench", "--write", "*"));
+            DurableFiles.replace(folder.token(), kvctl(asked, "user", "add", "bench", "--write", "*"));
         }
     }
 

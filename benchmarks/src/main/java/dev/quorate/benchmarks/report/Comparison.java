@@ -7,8 +7,10 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.files.FileLimit;
+import dev.quorate.files.FileLimitException;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -19,6 +21,7 @@ import java.util.function.Function;
  * @param settingsDiffer whether the two measured different things
  */
 public record Comparison(double throughput, double p50, double p99, boolean settingsDiffer) {
+    private static final int MAX_FILE_BYTES = 8 << 20;
 
     public static JsonObject read(Path file) {
         return read(file, "kvctl bench", List.of("throughput", "responseMicros"), json -> json);
@@ -26,14 +29,18 @@ public record Comparison(double throughput, double p50, double p99, boolean sett
 
     /** Reads a result that the command has saved, recognised by its fields. */
     public static <T> T read(Path file, String command, List<String> fields, Function<JsonObject, T> parse) {
+        String next = "results are written with " + command + " --save FILE";
+        FileLimit size = new FileLimit("a saved result", MAX_FILE_BYTES, next);
         try {
-            JsonObject json = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
+            JsonObject json = JsonParser.parseString(new String(size.read(file), StandardCharsets.UTF_8))
+                    .getAsJsonObject();
             if (!json.keySet().containsAll(fields)) {
                 throw new JsonParseException("this is not a result of " + command);
             }
             return parse.apply(json);
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException | RuntimeException e) {
-            String next = "results are written with " + command + " --save FILE";
             throw new CommandFailure(ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage(), next, e);
         }
     }

@@ -1,8 +1,9 @@
 package dev.quorate.cli.snapshot;
 
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.DurableFiles;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
+import dev.quorate.files.FileLimitException;
 import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.files.CheckedJson;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class ListFiles {
         } catch (IOException failure) {
             throw new CommandFailure(
                     failure instanceof NoSuchFileException ? ExitCode.NOT_FOUND : ExitCode.FAILURE,
-                    DurableFiles.cause(failure) + "; nothing was written",
+                    FileErrors.cause(failure) + "; nothing was written",
                     "name the folders of the parts, and run the command as a user who may read them",
                     failure);
         }
@@ -82,10 +83,12 @@ final class ListFiles {
         SnapshotList list;
         try {
             list = CheckedJson.read(file, SnapshotList.newBuilder()).build();
+        } catch (FileLimitException tooLarge) {
+            throw CommandFailure.usage(tooLarge);
         } catch (IOException failure) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    DurableFiles.cause(failure) + "; nothing was written",
+                    FileErrors.cause(failure) + "; nothing was written",
                     "copy that file again; if no sound copy is left, leave out its part",
                     failure);
         }

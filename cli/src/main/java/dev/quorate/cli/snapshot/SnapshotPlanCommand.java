@@ -14,7 +14,6 @@ import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.backup.v1.SnapshotMember;
 import dev.quorate.proto.files.CheckedJson;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -82,7 +81,7 @@ final class SnapshotPlanCommand extends KvctlCommand {
         SortedMap<String, MemberAddresses> homes = homes(parts.common().getMembersList());
         parts.requireEnough(unsafe, this::say);
         RestorePlan plan = parts.plan(node -> Objects.requireNonNull(homes.get(node)), fence.above());
-        file.writeSecret(ByteBuffer.wrap(CheckedJson.bytesOf(plan)));
+        file.writeSecret(CheckedJson.bytesOf(plan));
         if (options().json()) {
             printJson(json(plan, file, parts));
         } else {

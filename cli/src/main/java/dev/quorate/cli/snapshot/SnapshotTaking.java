@@ -4,11 +4,11 @@ import dev.quorate.cli.cluster.MoveProgress;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Levels;
-import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Quantities;
+import dev.quorate.cli.terminal.Secrets;
 import dev.quorate.proto.admin.v1.FinishSnapshotRequest;
 import dev.quorate.proto.admin.v1.FinishSnapshotResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
@@ -142,7 +142,7 @@ final class SnapshotTaking {
     private @Nullable TakenSnapshot attempt(GetClusterResponse cluster) throws InterruptedException {
         nodes.close();
         nodes = new SnapshotNodes(options, cluster, progress);
-        String id = SecretFile.randomHex(new SecureRandom(), ID_BYTES);
+        String id = Secrets.randomHex(new SecureRandom(), ID_BYTES);
         SnapshotAttempt attempt = new SnapshotAttempt(nodes, order.name(), id, order.pause(), progress);
         List<String> owners = new ArrayList<>();
         for (Member member : cluster.getMembersList()) {

@@ -3,9 +3,9 @@ package dev.quorate.cli.snapshot;
 import dev.quorate.cli.cluster.StoreProblems;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Secrets;
 import dev.quorate.proto.admin.v1.AwaitStoreJobRequest;
 import dev.quorate.proto.admin.v1.AwaitStoreJobResponse;
 import dev.quorate.proto.admin.v1.RenewStoreRequest;
@@ -48,7 +48,7 @@ final class StoreNode {
     }
 
     static String newId() {
-        return SecretFile.randomHex(new SecureRandom(), 8);
+        return Secrets.randomHex(new SecureRandom(), 8);
     }
 
     /** False while another command has the node. After a success, it keeps the reservation until {@link #release}. */

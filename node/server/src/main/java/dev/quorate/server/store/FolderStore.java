@@ -1,6 +1,7 @@
 package dev.quorate.server.store;
 
-import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -13,13 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 
 /** A store in a folder that all nodes have mounted. It follows no symbolic link below that folder. */
@@ -118,17 +114,10 @@ final class FolderStore implements ObjectStore {
         Path piece = folder.resolve(UUID.randomUUID() + PIECE);
         try {
             create(folder);
-            try {
-                try (FileChannel channel = FileChannel.open(
-                        piece, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode("rw-rw----"))) {
-                    content.fill(channel);
-                    channel.force(true);
-                }
-                Files.move(piece, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(piece);
+            try (DurableFiles.Draft draft = DurableFiles.begin(file, piece, FileMode.GROUP_WRITES)) {
+                content.fill(draft.channel());
+                draft.replace();
             }
-            DiskLogFiles.syncDirectory(folder);
         } catch (IOException failure) {
             throw translated("write to", failure);
         }
@@ -136,15 +125,9 @@ final class FolderStore implements ObjectStore {
 
     private void create(Path folder) throws IOException {
         if (!folder.equals(root) && !Files.isDirectory(folder)) {
-            Path parent = Objects.requireNonNull(folder.getParent());
-            create(parent);
-            Files.createDirectories(folder, mode("rwxrwx---"));
-            DiskLogFiles.syncDirectory(parent);
+            create(Objects.requireNonNull(folder.getParent()));
+            DurableFiles.createFolders(folder, FileMode.GROUP_WRITES);
         }
-    }
-
-    private static FileAttribute<?> mode(String permissions) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
     @Override
@@ -165,7 +148,7 @@ final class FolderStore implements ObjectStore {
         try {
             // A marker must be gone for good before the files of its snapshot go.
             if (Files.deleteIfExists(file)) {
-                DiskLogFiles.syncDirectory(Objects.requireNonNull(file.getParent()));
+                DurableFiles.sync(Objects.requireNonNull(file.getParent()));
             }
         } catch (DirectoryNotEmptyException foreignFiles) {
             // They are not ours to delete.

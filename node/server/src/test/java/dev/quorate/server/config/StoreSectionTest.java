@@ -3,8 +3,8 @@ package dev.quorate.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.store.StoreSettings;
-import dev.quorate.server.system.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,14 +22,14 @@ class StoreSectionTest {
 
     private NodeSettings read(String section) throws IOException, ConfigException {
         Path file = folder.resolve("kvnode.yaml");
-        DurableFile.write(
+        DurableFiles.replace(
                 file, (ConfigText.template() + "snapshots: {" + section + "}\n").getBytes(StandardCharsets.UTF_8));
         return ConfigFile.read(file, Map.of(), warning -> {});
     }
 
     @Test
     void readsAFolderOrS3AndShowsNoSecret() throws Exception {
-        DurableFile.write(folder.resolve("s3.key"), (SECRET + "\r\n").getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(folder.resolve("s3.key"), (SECRET + "\r\n").getBytes(StandardCharsets.UTF_8));
         NodeSettings settings = read("store: s3://backups/quorate/, accessKeyId: id, secretAccessKey: {file: s3.key}");
 
         assertThat(settings.snapshots().orElseThrow().accessKey()).contains(new StoreSettings.AccessKey("id", SECRET));

@@ -3,6 +3,8 @@ package dev.quorate.server.grpc.snapshot;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.proto.backup.v1.OwnRestorePlan;
 import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.backup.v1.SnapshotList;
@@ -10,13 +12,11 @@ import dev.quorate.proto.backup.v1.SnapshotMember;
 import dev.quorate.proto.files.CheckedJson;
 import dev.quorate.proto.files.RestorePlans;
 import dev.quorate.server.grpc.peer.ClusterSettings;
-import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.runs.RunFolder;
 import dev.quorate.server.store.StoreException;
 import dev.quorate.server.store.StoreSession;
-import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.JoinedFile;
 import java.io.IOException;
@@ -25,12 +25,8 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,9 +158,9 @@ public final class PlannedPart {
         Path runs = DataDirectory.create(DataDirectory.create(folder).resolve(RunFolder.NAME));
         store.forEach(StoredPlace.filesOf(list), file -> fetchFile(store, file));
         for (Path filled : List.of(runs, folder, directory)) {
-            DiskLogFiles.syncDirectory(filled);
+            DurableFiles.sync(filled);
         }
-        DurableFile.write(list(), CheckedJson.bytesOf(list));
+        DurableFiles.replace(list(), CheckedJson.bytesOf(list));
     }
 
     private void fetchFile(StoreSession store, StoredPlace.ListedFile file) throws IOException {
@@ -174,10 +170,8 @@ public final class PlannedPart {
             return;
         }
         Path unfinished = folder.resolve(file.path() + "~");
-        try (FileChannel channel = FileChannel.open(
-                unfinished,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+        try (DurableFiles.Draft draft = DurableFiles.begin(target, unfinished, FileMode.OWNER_ONLY)) {
+            FileChannel channel = draft.channel();
             OutputStream out = Channels.newOutputStream(channel);
             store.receive(place.file(node(), file.path()), file.bytes(), file.crc32c(), (buffer, length) -> {
                 out.write(buffer, 0, length);
@@ -185,9 +179,8 @@ public final class PlannedPart {
                     channel.force(false);
                 }
             });
-            channel.force(true);
+            draft.replace();
         }
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Call when the storage has been filled. It can be repeated after a crash. */
@@ -202,6 +195,6 @@ public final class PlannedPart {
                         .toByteArray());
         FileTree.delete(folder);
         JoinedFile.PLAN.delete(directory);
-        DiskLogFiles.syncDirectory(directory);
+        DurableFiles.sync(directory);
     }
 }
