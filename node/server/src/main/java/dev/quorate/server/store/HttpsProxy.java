@@ -17,15 +17,17 @@ import java.util.stream.Stream;
 final class HttpsProxy extends ProxySelector {
     private static final String IPV4 = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
 
-    private final URI address;
+    /** Empty if the variable has a form that the node cannot use. */
+    private final Optional<URI> address;
+
     private final List<String> exceptions;
 
-    private HttpsProxy(URI address, List<String> exceptions) {
+    private HttpsProxy(Optional<URI> address, List<String> exceptions) {
         this.address = address;
         this.exceptions = exceptions;
     }
 
-    static Optional<HttpsProxy> of(Map<String, String> environment) throws StoreException {
+    static Optional<HttpsProxy> of(Map<String, String> environment) {
         String proxy = variable(environment, "HTTPS_PROXY");
         if (proxy.isEmpty()) {
             return Optional.empty();
@@ -43,33 +45,41 @@ final class HttpsProxy extends ProxySelector {
                 .orElse("");
     }
 
-    private static URI parse(String text) throws StoreException {
+    private static Optional<URI> parse(String text) {
         try {
             URI address = new URI(text.contains("://") ? text : "http://" + text);
             if ("http".equalsIgnoreCase(address.getScheme())
                     && address.getHost() != null
                     && address.getPort() <= 0xffff) {
-                return address;
+                return Optional.of(address);
             }
         } catch (URISyntaxException malformed) {
             // Its message would repeat a password.
         }
-        throw StoreException.unavailable(
-                "its variable HTTPS_PROXY is not of the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT",
-                "correct the variable, and restart the node");
+        return Optional.empty();
+    }
+
+    /** The variable may be meant for other programs, so its form matters only for a store that is no exception. */
+    void requireUsableFor(URI target) throws StoreException {
+        if (address.isEmpty() && isUsedFor(target)) {
+            throw StoreException.unavailable(
+                    "its variable HTTPS_PROXY is not of the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT",
+                    "correct the variable or add " + target.getHost() + " to NO_PROXY, and restart the node");
+        }
     }
 
     /** {@code USER:PASSWORD}, with percent escapes decoded. */
     Optional<String> login() {
-        return Optional.ofNullable(address.getUserInfo());
+        return address.map(URI::getUserInfo);
     }
 
     String host() {
-        return address.getHost();
+        return address.orElseThrow().getHost();
     }
 
     int port() {
-        return address.getPort() < 0 ? 80 : address.getPort();
+        int port = address.orElseThrow().getPort();
+        return port < 0 ? 80 : port;
     }
 
     boolean isUsedFor(URI target) {
@@ -120,6 +130,6 @@ final class HttpsProxy extends ProxySelector {
 
     @Override
     public String toString() {
-        return host() + ":" + port();
+        return address.isEmpty() ? "an unusable proxy" : host() + ":" + port();
     }
 }

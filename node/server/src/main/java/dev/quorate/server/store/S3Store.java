@@ -59,12 +59,26 @@ final class S3Store implements ObjectStore {
     /** @param environment has the proxy and the CA, under the names that Amazon's command line reads */
     static ObjectStore connect(StoreSettings settings, Map<String, String> environment) throws StoreException {
         Optional<HttpsProxy> proxy = settings.isHttps() ? HttpsProxy.of(environment) : Optional.empty();
-        URI target = settings.endpoint().orElse(URI.create("https://s3.amazonaws.com"));
-        return new S3Store(
-                settings,
-                S3Clients.create(settings, proxy, environment.getOrDefault(S3Clients.CA_BUNDLE, "")),
-                new S3Failures(settings, proxy.filter(given -> given.isUsedFor(target))),
-                (attempt, beganNanos) -> false);
+        S3Client client = S3Clients.create(settings, proxy, environment.getOrDefault(S3Clients.CA_BUNDLE, ""));
+        Optional<HttpsProxy> used = Optional.empty();
+        if (proxy.isPresent()) {
+            try {
+                URI target = settings.endpoint().orElseGet(() -> addressAtAmazon(settings, client));
+                proxy.get().requireUsableFor(target);
+                used = proxy.filter(given -> given.isUsedFor(target));
+            } catch (StoreException | RuntimeException unusable) {
+                client.close();
+                throw unusable;
+            }
+        }
+        return new S3Store(settings, client, new S3Failures(settings, used), (attempt, beganNanos) -> false);
+    }
+
+    /** Its host depends on the bucket and the region. No request is sent. */
+    private static URI addressAtAmazon(StoreSettings settings, S3Client client) {
+        String bucket = settings.location().substring(StoreSettings.S3.length()).split("/", 2)[0];
+        return URI.create(
+                client.utilities().getUrl(url -> url.bucket(bucket).key("any")).toString());
     }
 
     @Override

@@ -122,6 +122,18 @@ class S3OverTlsTest {
     }
 
     @Test
+    void anUnusableProxyMattersOnlyIfTheStoreIsNoException() throws Exception {
+        listenAs("127.0.0.1");
+        environment.put(
+                "HTTPS_PROXY", "socks5://127.0.0.1:" + server.getAddress().getPort());
+        assertThatThrownBy(this::put).hasMessageContainingAll("HTTPS_PROXY is not of the form", "NO_PROXY");
+
+        environment.put("NO_PROXY", "127.0.0.0/8");
+        put();
+        assertThat(bodies).containsExactly("content");
+    }
+
+    @Test
     void logsInAtTheProxyUnlessTheStoreIsAnException() throws Exception {
         listenAs("127.0.0.1");
         String login = Base64.getEncoder().encodeToString("user:p@ss".getBytes(StandardCharsets.UTF_8));
