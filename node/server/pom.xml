@@ -10,6 +10,11 @@
   </parent>
   <artifactId>quorate-server</artifactId>
   <name>Quorate server</name>
+  <properties>
+    <!-- The S3 client reads the proxy and the CA from the environment, and would send the tests' requests there. Other modules need a proxy to download tools. -->
+    <test.hidden.variables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,HTTP_PROXY,HTTPS_PROXY,NO_PROXY,http_proxy,https_proxy,no_proxy,AWS_CA_BUNDLE</test.hidden.variables>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
