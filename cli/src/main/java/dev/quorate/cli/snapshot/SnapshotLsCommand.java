@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
                     + " name this one; none if the snapshot was taken without the node; or unknown if the node does not answer."
                     + " Exits with 9 if a node does not answer.",
             "",
-            "With --stored, STATE is complete; unsafe if it was stored with too few parts; damaged if 'snapshot verify' has found that; suspect if it may share a damaged file; archived if its files must be thawed first; or incomplete. NODES is how many its restore needs.",
+            "With --stored, STATE is complete; unsafe if it was stored with too few parts; damaged if 'snapshot verify' has found that; suspect if it may share a damaged file; archived if it has files in an archive class, which must be thawed before a restore; or incomplete. NODES is how many its restore needs.",
             "",
             "Examples:",
             "  kvctl snapshot ls",
@@ -108,7 +108,7 @@ final class SnapshotLsCommand extends KvctlCommand {
                 .map(SnapshotInStore::getLocation)
                 .distinct()
                 .forEach(series -> say("warning: the store has archived files in " + series
-                        + ". Thaw them before a restore. Pruning leaves this series alone"));
+                        + ". Thaw them before a restore, and stop the nightly job until it has ended"));
     }
 
     private static List<Line> linesOf(

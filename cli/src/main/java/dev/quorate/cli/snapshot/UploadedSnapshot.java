@@ -51,6 +51,7 @@ record UploadedSnapshot(TakenSnapshot taken, StoreNodes.Outcomes<StoreJobResult>
                         node -> Json.problem(node.getKey(), node.getValue().text())));
         json.add("incompleteBuckets", Json.strings(completion.getIncompleteBucketsList()));
         json.add("pruned", Json.strings(completion.getPrunedList()));
+        json.add("keptForArchive", Json.strings(completion.getKeptForArchiveList()));
         return json;
     }
 
@@ -72,6 +73,12 @@ record UploadedSnapshot(TakenSnapshot taken, StoreNodes.Outcomes<StoreJobResult>
         if (completion.getPrunedCount() > 0) {
             lines.accept("removed the expired snapshots " + String.join(", ", completion.getPrunedList()));
         }
+        completion
+                .getKeptForArchiveList()
+                .forEach(
+                        series -> lines.accept(
+                                "warning: pruning has kept " + series
+                                        + ", because the store has archived files of that series or of later ones. Remove the snapshots that you no longer need with 'kvctl snapshot rm --stored'"));
     }
 
     /** The snapshot can be restored all the same, but a job should not look healthy. */

@@ -19,7 +19,7 @@ public record SnapshotEntry(
         Series series,
         Optional<Marker> marker) {
 
-    /** What is known about a snapshot without reading its parts. */
+    /** What is known about a snapshot without reading its runs and tables. */
     public enum SnapshotState {
         COMPLETE,
         /** It was stored with too few parts. */
@@ -27,9 +27,13 @@ public record SnapshotEntry(
         /** Another snapshot of its series is damaged, and they may share that file. */
         SUSPECT,
         DAMAGED,
-        /** The store has moved its marker to a class that must be thawed before a read. */
+        /** The store has moved some of its files to a class that must be thawed before a read. They may be thawed already. */
         ARCHIVED,
         INCOMPLETE
+    }
+
+    SnapshotEntry asArchived() {
+        return new SnapshotEntry(name, id, clusterId, location, SnapshotState.ARCHIVED, series, marker);
     }
 
     /** When the snapshot was taken, or the incomplete series was begun. */

@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +37,13 @@ public final class SnapshotRepository {
      *
      * @param snapshot empty if the parts did not suffice, and nothing was changed
      * @param pruned the names of the expired snapshots that were deleted
+     * @param keptForArchive as from {@link SnapshotRepository#prune}
      */
     public record CommitOutcome(
             StoredParts parts,
             Optional<SnapshotEntry> snapshot,
             List<String> pruned,
+            List<String> keptForArchive,
             Optional<StoreException> pruningFailure) {}
 
     /** A snapshot with the state of its parts. */
@@ -112,9 +116,9 @@ public final class SnapshotRepository {
             throws IOException {
         StoredSeries series = read(parse(seriesName));
         StoredPlace place = new StoredPlace(series.folder(), name, id);
-        StoredParts parts = StoredParts.ofUploaded(catalog, series, place);
+        StoredParts parts = StoredParts.ofUnarchived(catalog, series, place);
         if (!parts.areUsable(unsafe)) {
-            return new CommitOutcome(parts, Optional.empty(), List.of(), Optional.empty());
+            return new CommitOutcome(parts, Optional.empty(), List.of(), List.of(), Optional.empty());
         }
         Marker marker = markerFor(parts);
         store.write(place.marker(), catalog.format().encodeMarker(marker));
@@ -123,11 +127,11 @@ public final class SnapshotRepository {
         List<String> pruned = new ArrayList<>();
         try {
             // This node and a majority of the parts have reached that time, so one clock that is ahead expires nothing.
-            prune(Collections.min(List.of(now, parts.reachedByMajority())), pruned::add);
+            List<String> kept = prune(Collections.min(List.of(now, parts.reachedByMajority())), pruned::add);
             store.removePieces(clusterId);
-            return new CommitOutcome(parts, Optional.of(entry), pruned, Optional.empty());
+            return new CommitOutcome(parts, Optional.of(entry), pruned, kept, Optional.empty());
         } catch (StoreException failure) {
-            return new CommitOutcome(parts, Optional.of(entry), pruned, Optional.of(failure));
+            return new CommitOutcome(parts, Optional.of(entry), pruned, List.of(), Optional.of(failure));
         }
     }
 
@@ -180,7 +184,7 @@ public final class SnapshotRepository {
 
     private ChosenSnapshot findReadable(String wanted, String ofCluster) throws IOException {
         ChosenSnapshot chosen = catalog.find(wanted, ofCluster, clusterId);
-        if (chosen.snapshot().archived()) {
+        if (chosen.snapshot().archived() && chosen.snapshot().marker().isEmpty()) {
             throw StoreException.archived(store.address(chosen.place().marker()));
         }
         return chosen;
@@ -194,21 +198,46 @@ public final class SnapshotRepository {
      * Deletes the series that have expired and have enough good successors.
      *
      * @param pruned receives the names of their snapshots, also if a later series fails
+     * @return the locations of the expired series that stay because their markers or their successors are archived
      */
-    public void prune(Instant now, Consumer<String> pruned) throws IOException {
+    public List<String> prune(Instant now, Consumer<String> pruned) throws IOException {
         List<StoredSeries> all = ownSeries();
-        // The time of a marker that cannot be read is unknown.
         List<StoredSeries> expired = all.stream()
-                .filter(series -> !series.hasUnreadableMarker() && Retention.hasExpired(series.facts(), now))
+                .filter(series -> Retention.hasExpired(series.facts(), now))
                 .toList();
-        List<Long> good = expired.isEmpty() ? List.of() : latestWhole(all);
-        for (StoredSeries series : expired) {
+        // The time of a marker that cannot be read is unknown. An archived one that can be read was thawed for a
+        // restore.
+        Predicate<StoredSeries> mayGo = series -> !series.hasUnreadableMarker() && !series.hasArchivedMarker();
+        List<Long> good = expired.stream().anyMatch(mayGo) ? latestWhole(all) : List.of();
+        List<StoredSeries> waiting = new ArrayList<>();
+        for (StoredSeries series : expired.stream().filter(mayGo).toList()) {
             if (Retention.isSuperseded(series.facts(), good)) {
                 deleteSnapshots(series.series(), series.snapshots());
                 series.snapshots()
                         .forEach(snapshot -> pruned.accept(snapshot.place().name()));
+            } else {
+                waiting.add(series);
             }
         }
+        List<Long> goodOrArchived = waiting.isEmpty() ? good : withArchived(good, all);
+        return Stream.concat(
+                        expired.stream().filter(StoredSeries::hasArchivedMarker),
+                        waiting.stream().filter(series -> Retention.isSuperseded(series.facts(), goodOrArchived)))
+                .map(StoredSeries::location)
+                .toList();
+    }
+
+    /** Adds a number for each other series that has an archived snapshot. */
+    private List<Long> withArchived(List<Long> good, List<StoredSeries> all) throws IOException {
+        List<Long> numbers = new ArrayList<>(good);
+        for (StoredSeries series : all) {
+            if (series.snapshots().stream().noneMatch(snapshot -> good.contains(snapshot.number()))
+                    && (series.hasArchivedMarker()
+                            || !catalog.withArchivedParts(series).isEmpty())) {
+                numbers.add(series.facts().lastNumber());
+            }
+        }
+        return numbers;
     }
 
     /** The numbers of the snapshots on which pruning relies. Their files may have gone since their markers were written, so it looks again. */
@@ -223,14 +252,9 @@ public final class SnapshotRepository {
     }
 
     private boolean isKnownToSuffice(ChosenSnapshot chosen) throws IOException {
-        try {
-            return StoredParts.ofStored(catalog, chosen, List.of()).suffice();
-        } catch (StoreException failure) {
-            if (!failure.isArchived()) {
-                throw failure;
-            }
-            return false;
-        }
+        return !chosen.snapshot().archived()
+                && StoredParts.ofUnarchived(catalog, chosen.series(), chosen.place())
+                        .suffice();
     }
 
     /** One of each series that has any, the latest first. */

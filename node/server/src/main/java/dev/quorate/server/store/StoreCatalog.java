@@ -36,10 +36,50 @@ record StoreCatalog(StoreSession store, SnapshotFormat format) {
         List<SnapshotEntry> entries = new ArrayList<>();
         for (String cluster : clusters("")) {
             List<StoredSeries> all = seriesOf(cluster, place -> true);
-            snapshotsIn(all).forEach(each -> entries.add(each.entry()));
+            Set<StoredPlace> archived = new HashSet<>();
+            for (StoredSeries series : all) {
+                archived.addAll(withArchivedParts(series));
+            }
+            for (ChosenSnapshot each : snapshotsIn(all)) {
+                SnapshotEntry entry = each.entry();
+                boolean damaged = entry.state() == SnapshotEntry.SnapshotState.DAMAGED;
+                entries.add(archived.contains(each.place()) && !damaged ? entry.asArchived() : entry);
+            }
             all.stream().filter(StoredSeries::isIncomplete).forEach(series -> entries.add(series.entryOfIncomplete()));
         }
         return entries;
+    }
+
+    /** The snapshots that have a list, tables or a run in an archive class. It reads the lists only of nodes that have such a file. */
+    Set<StoredPlace> withArchivedParts(StoredSeries series) throws IOException {
+        Set<StoredPlace> found = new HashSet<>();
+        if (series.isIncomplete()) {
+            return found;
+        }
+        for (String node : series.nodes()) {
+            // All snapshots of a series share a node's folder.
+            Set<String> archived =
+                    contentsOf(series.snapshots().get(0).place(), node).archived();
+            for (MarkedSnapshot snapshot : series.snapshots()) {
+                StoredPlace place = snapshot.place();
+                if (!archived.isEmpty() && !found.contains(place) && needsAnyOf(archived, place, node)) {
+                    found.add(place);
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean needsAnyOf(Set<String> paths, StoredPlace place, String node) throws IOException {
+        try {
+            return paths.contains(place.listName(node))
+                    || readList(place, node).listedFiles().stream().anyMatch(file -> paths.contains(file.path()));
+        } catch (StoreException failure) {
+            if (!failure.isLoss() && !failure.isArchived()) {
+                throw failure;
+            }
+            return failure.isArchived();
+        }
     }
 
     private List<String> clusters(String beginning) throws StoreException {
@@ -76,7 +116,7 @@ record StoreCatalog(StoreSession store, SnapshotFormat format) {
             Matcher name = StoredPlace.MARKER.matcher(file);
             StoredPlace place = name.matches() ? new StoredPlace(folder, name.group(1), name.group(2)) : null;
             if (place != null && wanted.test(place)) {
-                snapshots.add(readMarker(place));
+                snapshots.add(readMarker(place, contents.archived().contains(file)));
             }
         }
         snapshots.sort(Comparator.comparingLong(MarkedSnapshot::number));
@@ -84,9 +124,9 @@ record StoreCatalog(StoreSession store, SnapshotFormat format) {
     }
 
     /** One damaged or archived marker must not hide the other snapshots. */
-    private MarkedSnapshot readMarker(StoredPlace place) throws StoreException {
+    private MarkedSnapshot readMarker(StoredPlace place, boolean inArchiveClass) throws StoreException {
         try {
-            return new MarkedSnapshot(place, readIfIntact(place.marker(), format::decodeMarker), false);
+            return new MarkedSnapshot(place, readIfIntact(place.marker(), format::decodeMarker), inArchiveClass);
         } catch (StoreException failure) {
             if (!failure.isArchived()) {
                 throw failure;

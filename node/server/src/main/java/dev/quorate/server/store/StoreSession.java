@@ -101,6 +101,11 @@ public final class StoreSession {
         return content.toByteArray();
     }
 
+    /** Fails if the store does not hand out a file of that size. It asks only for the last byte. */
+    void requireReadable(String key, long bytes) throws IOException {
+        objects().open(plain(key), Math.max(0, bytes - 1)).close();
+    }
+
     /** Fails at the end unless the file has that size and checksum. */
     public void receive(String key, long bytes, int crc32c, ChunkSink sink) throws IOException {
         CRC32C crc = new CRC32C();

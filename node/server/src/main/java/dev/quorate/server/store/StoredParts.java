@@ -20,7 +20,7 @@ public record StoredParts(SortedMap<String, PartList> whole, SortedMap<String, S
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
     /**
-     * Files in an archive class count, since a thawed one keeps its class.
+     * Fails if a part has an archived file that is not thawed. A thawed file keeps its class, so only a read can tell.
      *
      * @param without members whose parts do not count
      */
@@ -29,13 +29,17 @@ public record StoredParts(SortedMap<String, PartList> whole, SortedMap<String, S
         return inspect(catalog, chosen.series(), chosen.place(), without, false);
     }
 
-    /** Files in an archive class do not count, since the upload has replaced all that were in one when it began. */
-    static StoredParts ofUploaded(StoreCatalog catalog, StoredSeries series, StoredPlace place) throws IOException {
+    /** Files in an archive class do not count, even if they are thawed, since that ends after some days. */
+    static StoredParts ofUnarchived(StoreCatalog catalog, StoredSeries series, StoredPlace place) throws IOException {
         return inspect(catalog, series, place, List.of(), true);
     }
 
     private static StoredParts inspect(
-            StoreCatalog catalog, StoredSeries series, StoredPlace place, Collection<String> without, boolean isNew)
+            StoreCatalog catalog,
+            StoredSeries series,
+            StoredPlace place,
+            Collection<String> without,
+            boolean unarchivedOnly)
             throws IOException {
         StoredParts parts = new StoredParts(new TreeMap<>(BY_NUMBER), new TreeMap<>(BY_NUMBER));
         for (String node : series.nodes()) {
@@ -44,19 +48,25 @@ public record StoredParts(SortedMap<String, PartList> whole, SortedMap<String, S
                 if (without.contains(node)) {
                     parts.problems.put(node, "its part is left out");
                 } else if (contents.files().containsKey(place.listName(node))) {
+                    if (unarchivedOnly && contents.archived().contains(place.listName(node))) {
+                        throw StoreException.archived(catalog.store().address(place.file(node, place.listName(node))));
+                    }
                     PartList list = catalog.readList(place, node);
                     Set<String> damaged = catalog.damagedPaths(series, node);
                     for (PartList.ListedFile file : list.listedFiles()) {
                         String key = place.file(node, file.path());
                         requireIntact(catalog.store(), key, file, contents, damaged);
-                        if (isNew && contents.archived().contains(file.path())) {
-                            throw StoreException.archived(catalog.store().address(key));
+                        if (contents.archived().contains(file.path())) {
+                            if (unarchivedOnly) {
+                                throw StoreException.archived(catalog.store().address(key));
+                            }
+                            catalog.store().requireReadable(key, file.bytes());
                         }
                     }
                     parts.whole.put(node, list);
                 }
             } catch (StoreException failure) {
-                if (!(failure.isLoss() || (isNew && failure.isArchived()))) {
+                if (!(failure.isLoss() || (unarchivedOnly && failure.isArchived()))) {
                     throw failure;
                 }
                 parts.problems.put(node, failure.finding());

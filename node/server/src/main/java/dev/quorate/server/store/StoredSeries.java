@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 record StoredSeries(
         String clusterId, Series series, String location, FolderContents contents, List<MarkedSnapshot> snapshots) {
 
-    /** @param marker empty if it is archived, damaged, or in the format of a later release */
+    /**
+     * @param marker empty if it is damaged, in the format of a later release, or archived and not thawed
+     * @param archived whether the marker is in an archive class, thawed or not
+     */
     record MarkedSnapshot(StoredPlace place, Optional<Marker> marker, boolean archived) {
         /** 0 if it is unknown. */
         long number() {
@@ -49,6 +52,10 @@ record StoredSeries(
 
     boolean hasUnreadableMarker() {
         return snapshots.stream().anyMatch(snapshot -> snapshot.marker.isEmpty());
+    }
+
+    boolean hasArchivedMarker() {
+        return snapshots.stream().anyMatch(MarkedSnapshot::archived);
     }
 
     /** By which an operator removes it. */
@@ -97,6 +104,9 @@ record StoredSeries(
         }
         if (snapshot.marker.isEmpty()) {
             return snapshot.archived ? SnapshotState.ARCHIVED : SnapshotState.DAMAGED;
+        }
+        if (snapshot.archived) {
+            return SnapshotState.ARCHIVED;
         }
         if (!snapshot.isSafe()) {
             return SnapshotState.UNSAFE;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.proto.admin.v1.SnapshotInStore;
+import dev.quorate.proto.admin.v1.StoreProblem;
 import dev.quorate.proto.admin.v1.UploadTarget;
+import dev.quorate.server.grpc.snapshot.SnapshotCodec;
 import dev.quorate.server.grpc.snapshot.StoreCodec;
 import dev.quorate.server.store.SnapshotEntry.SnapshotState;
 import dev.quorate.server.store.SnapshotRepository.CommitOutcome;
@@ -49,7 +51,9 @@ class BucketFeaturesTest extends RepositoryFixture {
         bucket.archived.add(runOf(place));
 
         assertThatThrownBy(() -> verify(place, "n1")).hasMessageContainingAll("is archived", "thaw");
-        assertThat(listed()).extracting(SnapshotEntry::state).containsExactly(SnapshotState.COMPLETE);
+        assertThatThrownBy(() -> repository().inspect("day0", "", List.of()))
+                .hasMessageContainingAll(runOf(place), "is archived", "thaw");
+        assertThat(listed()).extracting(SnapshotEntry::state).containsExactly(SnapshotState.ARCHIVED);
         bucket.thawed = true;
         assertThat(repository().inspect("day0", "", List.of()).parts().suffice())
                 .isTrue();
@@ -70,6 +74,9 @@ class BucketFeaturesTest extends RepositoryFixture {
                         SnapshotInStore.State.STATE_COMPLETE);
         assertThatThrownBy(() -> repository().inspect("day0", "", List.of()))
                 .hasMessageContainingAll("is archived", "thaw");
+        // Before a removal, kvctl passes over the nodes that call the store unavailable.
+        assertThat(SnapshotCodec.message(StoreException.archived("marker")).getKind())
+                .isEqualTo(StoreProblem.Kind.KIND_REFUSED);
         repository().delete("day0");
         assertThat(names()).containsExactly("day20", "day40");
     }
@@ -81,6 +88,45 @@ class BucketFeaturesTest extends RepositoryFixture {
         night(40);
 
         assertSound(first);
+    }
+
+    private CommitOutcome commitOn(int day) throws IOException {
+        UploadTarget target = begin("day" + day, TWO_WEEKS, day);
+        upload(target, day, NODES.subList(0, 2));
+        return commit(target, false, day);
+    }
+
+    @Test
+    void aSeriesWithAnArchivedMarkerIsReportedAndStaysWhenItIsThawed() throws IOException {
+        StoredPlace first = night(0);
+        bucket.archived.add(first.marker());
+        night(20);
+        assertThat(commitOn(40).keptForArchive()).containsExactly(session().address(first.series()));
+
+        bucket.thawed = true;
+        assertThat(commitOn(41).keptForArchive()).containsExactly(session().address(first.series()));
+        assertThat(repository().inspect("day0", "", List.of()).parts().suffice())
+                .isTrue();
+    }
+
+    @Test
+    void aSnapshotWithAnArchivedRunReplacesNoOtherEvenIfItIsThawed() throws IOException {
+        StoredPlace first = night(0);
+        bucket.archived.add(runOf(night(20)));
+        bucket.thawed = true;
+
+        assertThat(commitOn(40).keptForArchive()).containsExactly(session().address(first.series()));
+        assertSound(first);
+    }
+
+    @Test
+    void onlyTheSnapshotsThatNeedAnArchivedFileAreListedAsArchived() throws IOException {
+        bucket.archived.add(listOf(night(0)));
+        night(1);
+
+        assertThat(listed())
+                .extracting(SnapshotEntry::state)
+                .containsExactly(SnapshotState.ARCHIVED, SnapshotState.COMPLETE);
     }
 
     @Test

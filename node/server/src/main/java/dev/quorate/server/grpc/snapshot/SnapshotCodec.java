@@ -140,10 +140,10 @@ public final class SnapshotCodec {
         return StoreProblem.newBuilder()
                 .setKind(
                         switch (failure.fault()) {
-                            case UNAVAILABLE, ARCHIVED -> StoreProblem.Kind.KIND_UNAVAILABLE;
+                            case UNAVAILABLE -> StoreProblem.Kind.KIND_UNAVAILABLE;
                             case MISSING -> StoreProblem.Kind.KIND_MISSING;
                             case DAMAGED -> StoreProblem.Kind.KIND_DAMAGED;
-                            case REFUSED -> StoreProblem.Kind.KIND_REFUSED;
+                            case REFUSED, ARCHIVED -> StoreProblem.Kind.KIND_REFUSED;
                         })
                 .setCause(failure.finding())
                 .setNextStep(failure.nextStep())
