@@ -29,6 +29,8 @@ class StoredSnapshotCommandsTest {
     private final SnapshotInStore.Builder friday =
             SnapshotInStore.newBuilder().setName("friday").setLocation("s3://backups/series");
 
+    private volatile StoreProblem.Kind problem = StoreProblem.Kind.KIND_UNAVAILABLE;
+
     @TempDir
     private Path folder;
 
@@ -59,6 +61,26 @@ class StoredSnapshotCommandsTest {
         assertThat(kvctl(job -> true, "snapshot rm --stored friday --yes").out())
                 .isEqualTo("removed the incomplete upload friday from s3://backups/series\n");
         assertThat(removals).containsExactly("n2");
+    }
+
+    @Test
+    void aRemovalReadsOnlyTheFolderOfItsOwnCluster() {
+        Run run = kvctl(
+                job -> !job.hasRemove()
+                        && !job.getVerify().getChoice().getClusterId().equals(FakeSnapshotCluster.ID),
+                "snapshot rm --stored friday --yes");
+
+        assertThat(run.exitCode()).as("%s", run).isZero();
+        assertThat(removals).containsExactly("n1");
+    }
+
+    @Test
+    void aRemovalGoesOnIfNoCompleteSnapshotHasTheName() {
+        problem = StoreProblem.Kind.KIND_MISSING;
+        Run run = kvctl(StartStoreJobRequest::hasVerify, "snapshot rm --stored friday --yes");
+
+        assertThat(run.exitCode()).as("%s", run).isZero();
+        assertThat(removals).containsExactly("n1");
     }
 
     @Test
@@ -98,9 +120,7 @@ class StoredSnapshotCommandsTest {
         public void awaitStoreJob(AwaitStoreJobRequest request, StreamObserver<AwaitStoreJobResponse> observer) {
             AwaitStoreJobResponse.Builder answer = AwaitStoreJobResponse.newBuilder();
             if (failed) {
-                answer.getProblemBuilder()
-                        .setKind(StoreProblem.Kind.KIND_UNAVAILABLE)
-                        .setCause("the store has not answered");
+                answer.getProblemBuilder().setKind(problem).setCause("the store has not answered");
             } else {
                 answer.getResultBuilder()
                         .setSnapshot(friday)

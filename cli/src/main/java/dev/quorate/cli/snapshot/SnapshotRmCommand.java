@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Exits with 9 if a node does not answer. That node keeps its part until you run the command again.",
             "",
-            "With --stored, a name that fits both an incomplete upload and a complete snapshot deletes only the incomplete upload.",
+            "With --stored, a name that fits both an incomplete upload and a complete snapshot deletes only the incomplete upload. A node of release 1.3.0 deletes both.",
             "",
             "Examples:",
             "  kvctl snapshot rm friday",
@@ -102,6 +102,7 @@ final class SnapshotRmCommand extends KvctlCommand {
             nodes.reserve(PATIENCE);
             // After an incomplete upload has gone, the same job would delete the complete snapshot of that name.
             SnapshotInStore removed = nodes.atMostOnce(
+                            name,
                             StartStoreJobRequest.newBuilder().setRemove(name),
                             "snapshot " + name + " was not removed",
                             "the removal of " + name

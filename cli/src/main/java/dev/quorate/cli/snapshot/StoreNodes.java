@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -46,10 +47,12 @@ final class StoreNodes implements AutoCloseable {
     private final SortedMap<String, StoreNode> nodes = SnapshotNames.byNode();
     private final SortedMap<String, CommandFailure> unreserved = SnapshotNames.byNode();
 
+    private final String clusterId;
     private final Consumer<String> progress;
 
     StoreNodes(GlobalOptions options, GetClusterResponse cluster, Consumer<String> progress) {
         String command = StoreNode.newId();
+        this.clusterId = cluster.getClusterId();
         this.progress = progress;
         try (SnapshotNodes members = new SnapshotNodes(options, cluster, progress)) {
             members.all().forEach(id -> nodes.put(id, new StoreNode(members.endpoint(id), options.timeout(), command)));
@@ -117,7 +120,7 @@ final class StoreNodes implements AutoCloseable {
      */
     StoreJobResult onAny(Collection<String> members, StartStoreJobRequest.Builder job, String otherwise)
             throws InterruptedException {
-        return firstSuccess(members, job, otherwise).getValue();
+        return firstSuccess(members, job, otherwise, failure -> false).getValue();
     }
 
     StoreListing listing() throws InterruptedException {
@@ -125,28 +128,41 @@ final class StoreNodes implements AutoCloseable {
     }
 
     /**
-     * Runs the job on the first member that can list the store, and on no other.
+     * Runs the job on the first member that can look for that snapshot in the cluster's own folder, and on no other.
      *
      * @param ifUnknown begins the message in place of {@code otherwise} if the job may have done its work
      */
-    StoreJobResult atMostOnce(StartStoreJobRequest.Builder job, String otherwise, String ifUnknown)
+    StoreJobResult atMostOnce(String snapshot, StartStoreJobRequest.Builder job, String otherwise, String ifUnknown)
             throws InterruptedException {
-        String member = firstSuccess(nodes.keySet(), listJob(), otherwise).getKey();
+        // A verification of no parts reads only the marker. A list would need the right to read other clusters'
+        // folders.
+        StartStoreJobRequest.Builder probe = StartStoreJobRequest.newBuilder();
+        probe.getVerifyBuilder().getChoiceBuilder().setSnapshot(snapshot).setClusterId(clusterId);
+        String member = firstSuccess(nodes.keySet(), probe, otherwise, StoreNodes::isDefinite)
+                .getKey();
         Outcomes<StoreJobResult> outcome = onEach(List.of(member), "read", any -> job);
         CommandFailure failure = outcome.failures.get(member);
         if (failure != null) {
-            boolean unknown = failure.exitCode() == ExitCode.UNAVAILABLE || failure.getCause() != null;
-            throw failure(failure.exitCode(), unknown ? ifUnknown : otherwise, outcome.failures);
+            throw failure(failure.exitCode(), isDefinite(failure) ? otherwise : ifUnknown, outcome.failures);
         }
         return Objects.requireNonNull(outcome.results.get(member));
+    }
+
+    /** Whether the node itself has reported it, and not for want of an answer from the store. */
+    private static boolean isDefinite(CommandFailure failure) {
+        return failure.getCause() == null && failure.exitCode() != ExitCode.UNAVAILABLE;
     }
 
     private static StartStoreJobRequest.Builder listJob() {
         return StartStoreJobRequest.newBuilder().setList(StartStoreJobRequest.ListJob.getDefaultInstance());
     }
 
+    /** @param accepted the failures that count as an empty result */
     private Map.Entry<String, StoreJobResult> firstSuccess(
-            Collection<String> members, StartStoreJobRequest.Builder job, String otherwise)
+            Collection<String> members,
+            StartStoreJobRequest.Builder job,
+            String otherwise,
+            Predicate<CommandFailure> accepted)
             throws InterruptedException {
         SortedMap<String, CommandFailure> failures = SnapshotNames.byNode();
         int storeFailures = 0;
@@ -155,6 +171,9 @@ final class StoreNodes implements AutoCloseable {
             CommandFailure failure = outcome.failures.get(id);
             if (failure == null) {
                 return Map.entry(id, Objects.requireNonNull(outcome.results.get(id)));
+            }
+            if (accepted.test(failure)) {
+                return Map.entry(id, StoreJobResult.getDefaultInstance());
             }
             failures.put(id, failure);
             // A node's own report has no cause.
