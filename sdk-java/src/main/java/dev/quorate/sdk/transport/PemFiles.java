@@ -143,7 +143,9 @@ public final class PemFiles {
     private static List<Block> blocks(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MOST_BYTES + 1);
+            // In Java 18 to 23, the overload without an array asks for the position, which a pipe does not have.
+            byte[] buffer = new byte[MOST_BYTES + 1];
+            bytes = Arrays.copyOf(buffer, in.readNBytes(buffer, 0, buffer.length));
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         } catch (AccessDeniedException e) {
