@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 
 /**
  * Writes files and folders that survive a loss of power. When a method returns, the content and the name are on the disk.
  *
  * <p>A file is written under a temporary name, synced, and renamed; then its folder is synced. So a reader, or the next start after a crash, finds the former
- * file or the whole new one. Only {@link #overwrite} and {@link #append} change a file in place.
+ * file or the whole new one. Only {@link #overwrite} and {@link #append} change a file in place. If only the sync of the folder fails, the file has its name,
+ * and the failure is a {@link NotSyncedException}.
  */
 public final class DurableFiles {
     /** The end of the name of a file that is not complete yet. */
@@ -39,6 +41,9 @@ public final class DurableFiles {
 
     /** Btrfs stores smaller new files in its metadata, where a full disk does not allow overwriting them. */
     private static final int BLOCK_BYTES = 4096;
+
+    private static final Pattern NO_SYNC =
+            Pattern.compile("invalid argument|not supported|not implemented", Pattern.CASE_INSENSITIVE);
 
     private DurableFiles() {}
 
@@ -100,6 +105,11 @@ public final class DurableFiles {
         }
     }
 
+    /** Fails as {@link #create} would for a name that is taken or a folder that cannot be written, and leaves no file. */
+    public static void checkCreatable(Path file) throws IOException {
+        Files.delete(Files.createFile(file));
+    }
+
     /**
      * Begins a file that is too large to be held in memory.
      *
@@ -157,7 +167,7 @@ public final class DurableFiles {
                 channel.force(true);
             }
             if (isNew) {
-                syncName(file);
+                syncRealName(file);
             }
         }
     }
@@ -199,14 +209,29 @@ public final class DurableFiles {
     }
 
     /** Some folders that users name cannot be synced, and must work all the same. A node calls {@link #sync} for its data directory, which tolerates nothing. */
-    private static void syncName(Path path) throws IOException {
+    private static void syncName(Path path) throws NotSyncedException {
         try {
             sync(folderOf(path));
         } catch (IOException failure) {
-            // The first is a folder that allows only to add entries. The second is EINVAL, as from some shared folders.
-            if (!(failure instanceof AccessDeniedException) && !"Invalid argument".equals(failure.getMessage())) {
-                throw failure;
+            if (!meansNoSyncOfFolders(failure)) {
+                throw new NotSyncedException(path, failure);
             }
+        }
+    }
+
+    /** True for a folder that allows only to add entries, and for EINVAL, ENOTSUP and ENOSYS, as from some shared folders. Java tells these only by their text. */
+    static boolean meansNoSyncOfFolders(IOException failure) {
+        String reason = failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
+        return failure instanceof AccessDeniedException
+                || (reason != null && NO_SYNC.matcher(reason).find());
+    }
+
+    /** The name that a link leads to may be in another folder. */
+    private static void syncRealName(Path file) throws IOException {
+        try {
+            syncName(file.toRealPath());
+        } catch (NoSuchFileException nameless) {
+            // A rotation has just moved it, or it is a deleted file behind /dev/stdout.
         }
     }
 
@@ -240,8 +265,19 @@ public final class DurableFiles {
 
         /** Takes the place of any file of that name. */
         public void replace() throws IOException {
+            takePlace();
+            syncName(file);
+        }
+
+        /** As {@link #replace}, but it also fails in a folder that does not support a sync. */
+        public void replaceStrictly() throws IOException {
+            takePlace();
+            sync(folderOf(file));
+        }
+
+        private void takePlace() throws IOException {
             finish();
-            rename(temporary, file);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             named = true;
         }
 

@@ -5,6 +5,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.FileErrors;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.files.FileMode;
+import dev.quorate.files.NotSyncedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,8 @@ public record MetricsFile(Path file, String kind) {
         try {
             // The exporter runs as another user.
             DurableFiles.replace(file, text, FileMode.BY_UMASK);
+        } catch (NotSyncedException e) {
+            throw new CommandFailure(ExitCode.FAILURE, "the " + kind + " is complete; " + e.getMessage(), null, e);
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,

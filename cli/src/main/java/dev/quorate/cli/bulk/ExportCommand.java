@@ -14,6 +14,7 @@ import dev.quorate.cli.rows.Format;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.NewFile;
@@ -22,6 +23,7 @@ import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.WidePrefix;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.files.FileMode;
+import dev.quorate.files.NotSyncedException;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import java.io.BufferedWriter;
@@ -136,6 +138,8 @@ public final class ExportCommand extends KvctlCommand {
         try (DurableFiles.Draft draft = DurableFiles.begin(path, unfinished, FileMode.OWNER_ONLY)) {
             export(Channels.newOutputStream(draft.channel()), pace);
             draft.create();
+        } catch (NotSyncedException notSynced) {
+            throw FileErrors.notSynced(notSynced);
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE, "cannot write " + file + ": " + e.getMessage() + "; it was not created", null, e);

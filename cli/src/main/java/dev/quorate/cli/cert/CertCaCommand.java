@@ -4,8 +4,10 @@ import dev.quorate.certificates.Authority;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.FileErrors;
 import dev.quorate.cli.terminal.NewFile;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.files.NotSyncedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -86,6 +88,8 @@ final class CertCaCommand extends CertCommand {
     private static void replace(Path file, Authority authority) {
         try {
             DurableFiles.replaceKeepingAccess(file, authority.pem().getBytes(StandardCharsets.UTF_8));
+        } catch (NotSyncedException notSynced) {
+            throw FileErrors.notSynced(notSynced);
         } catch (IOException failed) {
             throw new CommandFailure(
                     ExitCode.FAILURE,

@@ -1,5 +1,6 @@
 package dev.quorate.cli.terminal;
 
+import dev.quorate.files.NotSyncedException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -8,6 +9,15 @@ import java.nio.file.NoSuchFileException;
 /** Failures of the file system in words. */
 public final class FileErrors {
     private FileErrors() {}
+
+    /** The file can be used, so the next step is not to repeat the command. */
+    public static CommandFailure notSynced(NotSyncedException failure) {
+        return new CommandFailure(
+                ExitCode.FAILURE,
+                String.valueOf(failure.getMessage()),
+                "check the disk, and copy the file to another one",
+                failure);
+    }
 
     /** Java's message for the commonest causes is only the file's name. */
     public static String cause(IOException failure) {

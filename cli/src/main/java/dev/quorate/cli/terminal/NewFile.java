@@ -2,10 +2,10 @@ package dev.quorate.cli.terminal;
 
 import dev.quorate.files.DurableFiles;
 import dev.quorate.files.FileMode;
+import dev.quorate.files.NotSyncedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public final class NewFile {
         }
         Path path = terminal.workingDirectory().resolve(name);
         try {
-            Files.delete(Files.createFile(path));
+            DurableFiles.checkCreatable(path);
         } catch (FileAlreadyExistsException exists) {
             throw CommandFailure.precondition(
                     name + " already exists; nothing was changed",
@@ -57,6 +57,8 @@ public final class NewFile {
     private void write(byte[] bytes, FileMode mode) {
         try {
             DurableFiles.create(path, bytes, mode);
+        } catch (NotSyncedException notSynced) {
+            throw FileErrors.notSynced(notSynced);
         } catch (IOException failed) {
             throw new CommandFailure(
                     ExitCode.FAILURE,

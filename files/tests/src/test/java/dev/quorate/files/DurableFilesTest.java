@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,6 +20,8 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DurableFilesTest {
     private static final byte[] NEW = "new".getBytes(UTF_8);
@@ -129,6 +132,42 @@ class DurableFilesTest {
 
         assertThat(syncsOf(() -> DurableFiles.append(file, NEW, FileMode.GROUP_READS)))
                 .isEmpty();
+    }
+
+    @Test
+    void theFirstAppendThroughALinkSyncsTheFolderOfTheRealFile() throws IOException {
+        Path logs = Files.createDirectory(desk.resolve("logs"));
+        Files.createSymbolicLink(file, logs.resolve("audit"));
+
+        assertThat(syncsOf(() -> DurableFiles.append(file, NEW, FileMode.GROUP_READS)))
+                .containsExactly("desk/file", "desk/logs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Invalid argument, true",
+        "Operation not supported, true",
+        "Not supported, true",
+        "Function not implemented, true",
+        "Input/output error, false",
+        "No space left on device, false"
+    })
+    void onlyAFolderThatSupportsNoSyncIsTolerated(String reason, boolean tolerated) {
+        assertThat(DurableFiles.meansNoSyncOfFolders(new IOException(reason))).isEqualTo(tolerated);
+        assertThat(DurableFiles.meansNoSyncOfFolders(new FileSystemException("not supported", null, reason)))
+                .isEqualTo(tolerated);
+    }
+
+    @Test
+    void aFailedSyncOfTheFolderSaysThatTheFileWasWritten() throws IOException {
+        // The new name leads through the former one, so its folder cannot be opened after the rename.
+        Path former = Files.createDirectory(desk.resolve("former"));
+
+        assertThatThrownBy(() -> DurableFiles.rename(former, former.resolve("../renamed")))
+                .isInstanceOf(NotSyncedException.class)
+                .hasMessageContaining("renamed was written, but its folder could not be synced");
+
+        assertThat(names()).containsExactly("renamed");
     }
 
     private interface Write {

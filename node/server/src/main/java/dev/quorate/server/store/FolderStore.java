@@ -128,7 +128,7 @@ final class FolderStore implements ObjectStore {
             create(folder);
             try (DurableFiles.Draft draft = DurableFiles.begin(file, piece, FileMode.GROUP_WRITES)) {
                 content.fill(draft.channel());
-                draft.replace();
+                draft.replaceStrictly();
             }
         } catch (IOException failure) {
             throw translated("write to", failure);
@@ -137,8 +137,11 @@ final class FolderStore implements ObjectStore {
 
     private void create(Path folder) throws IOException {
         if (!folder.equals(root) && !Files.isDirectory(folder)) {
-            create(Objects.requireNonNull(folder.getParent()));
+            Path parent = Objects.requireNonNull(folder.getParent());
+            create(parent);
             DurableFiles.createFolders(folder, FileMode.GROUP_WRITES);
+            // Unlike the call above, this one fails in a folder that does not support a sync.
+            DurableFiles.sync(parent);
         }
     }
 
