@@ -14,8 +14,6 @@
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-kv</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-peer</artifactId></dependency>
-    <!-- For the package files, which only kvctl and the nodes use. Clients never resolve it. -->
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

@@ -14,7 +14,6 @@
   <description>The tests of proto, in a module of their own so that no other waits for them.</description>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -14,7 +14,6 @@ import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Feed;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.backup.v1.Part;
-import dev.quorate.proto.files.CheckedJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +77,7 @@ record Backup(Path folder, Manifest manifest) {
         }
         Manifest manifest;
         try {
-            manifest = CheckedJson.read(folder.resolve(MANIFEST), Manifest.newBuilder())
+            manifest = CheckedFiles.read(folder.resolve(MANIFEST), Manifest.newBuilder())
                     .build();
         } catch (FileLimitException tooLarge) {
             throw CommandFailure.usage(tooLarge);

@@ -37,7 +37,7 @@ final class RestoreJournal {
                 : stateFolder.resolve("restore-" + CheckedJson.sha256(identity).substring(0, 16) + ".json");
         try {
             if (file != null && Files.exists(file)) {
-                CheckedJson.read(file, progress);
+                CheckedFiles.read(file, progress);
                 recent = Files.getLastModifiedTime(file)
                         .toInstant()
                         .isAfter(Instant.now().minus(GOOD_FOR));

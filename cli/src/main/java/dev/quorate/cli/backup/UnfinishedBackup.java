@@ -96,7 +96,7 @@ final class UnfinishedBackup implements AutoCloseable {
 
     private static CreateProgress continued(Path folder, Manifest fresh) {
         try {
-            CreateProgress progress = CheckedJson.read(folder.resolve(PROGRESS), CreateProgress.newBuilder())
+            CreateProgress progress = CheckedFiles.read(folder.resolve(PROGRESS), CreateProgress.newBuilder())
                     .build();
             Manifest begun = progress.getManifest();
             if (!begun.getParentId().equals(fresh.getParentId())) {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.backup.CheckedFiles;
 import dev.quorate.cli.backup.Workers;
 import dev.quorate.cli.cluster.FenceOption;
 import dev.quorate.cli.cluster.RestoreOptions;
@@ -148,7 +149,7 @@ public final class LocalRestore {
         if (Files.notExists(file)) {
             return null;
         }
-        RestorePlan plan = CheckedJson.read(file, RestorePlan.newBuilder()).build();
+        RestorePlan plan = CheckedFiles.read(file, RestorePlan.newBuilder()).build();
         return plan.getSnapshotId().equals(parts.common().getSnapshot().getId()) ? plan : null;
     }
 

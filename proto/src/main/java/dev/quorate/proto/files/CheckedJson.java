@@ -3,7 +3,6 @@ package dev.quorate.proto.files;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import dev.quorate.files.FileLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,9 +18,6 @@ public final class CheckedJson {
     /** Enough for the parts of 10 TiB. */
     public static final int MOST_BYTES = 96 << 20;
 
-    private static final FileLimit SIZE = new FileLimit(
-            "a manifest, list or plan", MOST_BYTES, "name the file that kvctl or a node has written, or copy it again");
-
     /** Holds the last member, and the empty lines that an editor may add. */
     private static final int END_BYTES = 64 << 10;
 
@@ -35,12 +31,15 @@ public final class CheckedJson {
         return (lines + "  \"sha256\": \"" + sha256(lines) + "\"\n}\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Skips members that later releases have added. */
+    /** Skips members that later releases have added. Only a regular file is limited, so read what may be a pipe yourself, and call {@link #parse}. */
     public static <B extends Message.Builder> B read(Path file, B message) throws IOException {
         if (Files.isDirectory(file)) {
             throw new IOException(file + " is a folder, and not a file");
         }
-        return parse(file.toString(), SIZE.read(file), message);
+        if (Files.size(file) > MOST_BYTES) {
+            throw new IOException(file + " has " + Files.size(file) + " bytes, more than the limit of " + MOST_BYTES);
+        }
+        return parse(file.toString(), Files.readAllBytes(file), message);
     }
 
     /** @param file where the bytes are from, for the messages of errors */

@@ -1,2 +1,2 @@
-/** How {@code kvctl} and the nodes store the messages of backups and snapshots. It needs protobuf-java-util and quorate-files. */
+/** How {@code kvctl} and the nodes store the messages of backups and snapshots. It needs protobuf-java-util. */
 package dev.quorate.proto.files;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.backup.v1.Part;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -43,6 +44,17 @@ class CheckedJsonTest {
         Files.write(file, CheckedJson.bytesOf(MANIFEST));
         Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n") + " \r\n");
         assertThat(CheckedJson.read(file, Manifest.newBuilder()).build()).isEqualTo(MANIFEST);
+    }
+
+    @Test
+    void aLargerFileIsRefusedUnread() throws IOException {
+        Path file = folder.resolve("backup.json");
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength(CheckedJson.MOST_BYTES + 1L);
+        }
+        assertThatIOException()
+                .isThrownBy(() -> CheckedJson.read(file, Manifest.newBuilder()))
+                .withMessageContaining("more than the limit of " + CheckedJson.MOST_BYTES);
     }
 
     private static void assertRefused(Path file, byte[] content) throws IOException {
