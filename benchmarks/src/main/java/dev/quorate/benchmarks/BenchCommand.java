@@ -30,6 +30,7 @@ import dev.quorate.benchmarks.load.Work;
 import dev.quorate.benchmarks.load.WriteCall;
 import dev.quorate.benchmarks.report.Comparison;
 import dev.quorate.benchmarks.report.Latencies;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.benchmarks.scaling.BenchCurvesCommand;
 import dev.quorate.benchmarks.scaling.BenchJoinCommand;
 import dev.quorate.benchmarks.scaling.BenchLoopsCommand;
@@ -65,7 +66,6 @@ import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -307,7 +307,7 @@ public final class BenchCommand extends KvctlCommand {
     private void report(JsonObject result, String text) throws IOException {
         print(options().json() ? result + "\n" : text);
         if (save != null) {
-            Files.writeString(terminal().workingDirectory().resolve(save), result + "\n");
+            ResultFiles.write(terminal().workingDirectory().resolve(save), result + "\n");
         }
     }
 

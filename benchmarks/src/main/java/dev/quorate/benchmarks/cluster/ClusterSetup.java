@@ -7,6 +7,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class ClusterSetup {
     void writeAuthority() throws IOException {
         if (shape.tls()) {
             folder.create();
-            Files.writeString(folder.publicAuthority(), AUTHORITY.publicPem());
+            DurableFiles.replace(folder.publicAuthority(), AUTHORITY.publicPem(), FileMode.BY_UMASK);
             DurableFiles.replace(folder.authority(), AUTHORITY.pem());
         }
     }

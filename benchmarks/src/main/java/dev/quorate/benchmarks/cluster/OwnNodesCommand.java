@@ -8,6 +8,7 @@ import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -241,7 +242,7 @@ public abstract class OwnNodesCommand extends KvctlCommand {
         json.add("shapes", Json.array(measured, ClusterShape::json));
         json.add("surroundings", Surroundings.json(terminal()));
         if (file != null) {
-            Files.writeString(path(file), json + "\n");
+            ResultFiles.write(path(file), json + "\n");
         }
     }
 

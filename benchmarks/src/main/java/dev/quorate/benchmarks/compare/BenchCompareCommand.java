@@ -13,6 +13,7 @@ import dev.quorate.benchmarks.load.Margin;
 import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.report.Comparison;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.benchmarks.report.Svg;
 import dev.quorate.benchmarks.report.Text;
 import dev.quorate.cli.terminal.ExitCode;
@@ -20,7 +21,6 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -213,7 +213,7 @@ public final class BenchCompareCommand extends OwnNodesCommand {
                 : outcome.result;
         print(options().json() ? outcome.json + "\n" : shown.text() + margin.text(widestMargin(shown.stores())));
         if (svg != null) {
-            Files.writeString(path(svg), CompareChart.svg(shown));
+            ResultFiles.write(path(svg), CompareChart.svg(shown));
         }
         return ExitCode.OK;
     }

@@ -10,13 +10,13 @@ import dev.quorate.benchmarks.faults.OutageSecond.Stage;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.PipelineTarget;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,7 +129,7 @@ public final class BenchOutageCommand extends StressCommand {
             double half = rate == null ? maximum / 2 : rate;
             OutageTrial.Plan plan = new OutageTrial.Plan(fault, half, keys, quiet, away, patience, sample);
             if (timeline != null) {
-                Files.write(path(timeline), List.of(OutageSecond.header(NODES)));
+                ResultFiles.write(path(timeline), List.of(OutageSecond.header(NODES)));
             }
             for (int round = 1; round <= rounds; round++) {
                 List<OutageSecond> seconds = new ArrayList<>();

@@ -16,12 +16,12 @@ import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Target.TransportKind;
 import dev.quorate.benchmarks.load.UnaryTarget;
 import dev.quorate.benchmarks.report.Latencies;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -197,7 +197,7 @@ public final class BenchOverloadCommand extends StressCommand {
             List<String> lines = new ArrayList<>();
             lines.add(OverloadSecond.HEADER);
             outcome.seconds().forEach(second -> lines.add(second.csv()));
-            Files.write(path(timeline), lines);
+            ResultFiles.write(path(timeline), lines);
         }
         JsonObject json = outcome.json();
         json.addProperty("format", 1);

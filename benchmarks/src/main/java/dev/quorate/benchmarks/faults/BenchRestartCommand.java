@@ -13,11 +13,11 @@ import dev.quorate.benchmarks.load.OpenLoop;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Work;
 import dev.quorate.benchmarks.report.Latencies;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ public final class BenchRestartCommand extends StressCommand {
                 variants.stream().map(RestartVariant::parse).toList();
         rounds.forEach(variant -> variant.build().ifPresent(this::launcherIn));
         if (timeline != null) {
-            Files.write(path(timeline), List.of(OutageSecond.header(NODES)));
+            ResultFiles.write(path(timeline), List.of(OutageSecond.header(NODES)));
         }
         JsonObject json = document();
         List<RestartRound> results;

@@ -5,11 +5,10 @@ import static dev.quorate.benchmarks.report.Text.format;
 import dev.quorate.benchmarks.load.Recording;
 import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.report.Latencies;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.cli.local.ClusterFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +44,7 @@ record OutageSecond(Stage stage, double atSeconds, Recording.Interval load, long
         for (int i = 0; i < seconds.size(); i++) {
             lines.add(seconds.get(i).csv(round, seconds.get(Math.max(0, i - 1))));
         }
-        Files.write(timeline, lines, StandardOpenOption.APPEND);
+        ResultFiles.append(timeline, lines);
     }
 
     /** The names of the columns, and their number. */

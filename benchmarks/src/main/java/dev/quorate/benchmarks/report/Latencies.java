@@ -3,10 +3,10 @@ package dev.quorate.benchmarks.report;
 import static dev.quorate.benchmarks.report.Text.format;
 
 import com.google.gson.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.HdrHistogram.Histogram;
 
@@ -44,11 +44,10 @@ public record Latencies(double p50Micros, double p90Micros, double p99Micros, do
 
     /** In microseconds, in the format that HdrHistogram's plotter reads. */
     public static void writeHistogram(Histogram nanos, Path file) throws IOException {
-        try (PrintStream out = new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8)) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try (PrintStream out = new PrintStream(text, false, StandardCharsets.UTF_8)) {
             nanos.outputPercentileDistribution(out, 1000.0);
-            if (out.checkError()) {
-                throw new IOException("cannot write " + file);
-            }
         }
+        ResultFiles.write(file, text.toString(StandardCharsets.UTF_8));
     }
 }

@@ -11,11 +11,11 @@ import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.benchmarks.scaling.Curve.CurvePoint;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -197,7 +197,7 @@ public final class BenchCurvesCommand extends OwnNodesCommand {
     private void write(CurvesResult result) throws IOException, InterruptedException {
         save(json(result));
         if (svg != null) {
-            Files.writeString(path(svg), result.svg());
+            ResultFiles.write(path(svg), result.svg());
         }
     }
 

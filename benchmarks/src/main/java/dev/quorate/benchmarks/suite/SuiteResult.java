@@ -9,8 +9,9 @@ import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class SuiteResult {
 
     /** One file for each case, over all its rounds. */
     void writeHistograms(Path folder) throws IOException {
-        Files.createDirectories(folder);
+        DurableFiles.createFolders(folder, FileMode.BY_UMASK);
         for (Map.Entry<SuiteCase, List<Round>> entry : measured.entrySet()) {
             Histogram all = Recording.emptyHistogram();
             entry.getValue().forEach(round -> all.add(round.measurement().service()));

@@ -6,11 +6,11 @@ import dev.quorate.benchmarks.load.Recording;
 import dev.quorate.benchmarks.load.Slices;
 import dev.quorate.benchmarks.load.Slices.WhenLate;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.benchmarks.report.Text;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ public final class WaveTrial {
     private void draw(ClusterSize first) {
         try {
             WaveResult soFar = new WaveResult(plan.wave(), first, samples, minutes, ledger.tally());
-            Files.writeString(plan.picture(), new WavePicture(soFar).svg());
+            ResultFiles.write(plan.picture(), new WavePicture(soFar).svg());
         } catch (IOException failure) {
             progress.accept("cannot write " + plan.picture() + ": " + failure.getMessage());
         }
