@@ -38,6 +38,7 @@ public final class YamlDocument {
                 .setLabel(file)
                 .setUseMarks(true)
                 .setMaxAliasesForCollections(MAX_ALIASES)
+                .setCodePointLimit(SIZE.maxBytes())
                 // In several buffers, one long word would take quadratic time.
                 .setBufferSize(text.length() + 1)
                 .build();

@@ -25,6 +25,14 @@ class YamlDocumentTest {
     }
 
     @Test
+    void aTextOfTheLargestSizeIsAccepted() throws FileLimitException {
+        String end = "\nb: c\n";
+        String text = "a: " + "x".repeat(YamlDocument.SIZE.maxBytes() - "a: ".length() - end.length()) + end;
+
+        assertThat(YamlDocument.parse("a.yaml", text)).isPresent();
+    }
+
+    @Test
     void aFileOfDataIsRefusedBeforeItFillsTheHeap() {
         assertThatThrownBy(() -> YamlDocument.parse("a.yaml", "- 1\n".repeat(YamlDocument.MAX_VALUES)))
                 .isInstanceOf(FileLimitException.class)
