@@ -11,8 +11,8 @@ import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.cli.user.WideRights;
-import dev.quorate.files.FileLimit;
 import dev.quorate.files.FileLimitException;
+import dev.quorate.files.SettingFiles;
 import dev.quorate.proto.admin.v1.Bucket;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,9 +42,6 @@ import picocli.CommandLine.Parameters;
             "  kvctl bucket create sessions --ttl 30m --max-ttl 30d"
         })
 final class BucketCreateCommand extends KvctlCommand {
-    private static final FileLimit DICTIONARY =
-            new FileLimit("a dictionary", 112 << 10, "create one with 'kvnode config dictionary'");
-
     @Parameters(index = "0", paramLabel = "NAME", description = "1 to 64 of A-Z a-z 0-9 . _ -")
     private String name;
 
@@ -141,9 +138,9 @@ final class BucketCreateCommand extends KvctlCommand {
 
     /** The node checks its content. */
     private static ByteString dictionary(Path file) {
-        String next = DICTIONARY.nextStep();
+        String next = SettingFiles.DICTIONARY.nextStep();
         try {
-            byte[] bytes = DICTIONARY.read(file);
+            byte[] bytes = SettingFiles.DICTIONARY.read(file);
             if (bytes.length == 0) {
                 throw CommandFailure.usage("--dictionary: " + file + " is empty; nothing was changed", next);
             }

@@ -59,7 +59,7 @@ public record FoundingFile(Family family, int number, int replicas, int slots) {
                 quorums,
                 item.texts(others),
                 item.keys().contains("compression")
-                        ? item.section("compression").content("dictionary")
+                        ? item.section("compression").dictionary("dictionary")
                         : ByteString.EMPTY);
     }
 }

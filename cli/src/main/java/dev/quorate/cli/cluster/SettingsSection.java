@@ -2,7 +2,9 @@ package dev.quorate.cli.cluster;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.files.FileLimit;
 import dev.quorate.files.FileLimitException;
+import dev.quorate.files.SettingFiles;
 import dev.quorate.files.YamlDocument;
 import java.io.IOException;
 import java.io.Reader;
@@ -56,7 +58,7 @@ final class SettingsSection {
     }
 
     static SettingsSection read(Path file, Map<String, String> environment) {
-        String text = textOf(file);
+        String text = textOf(file, YamlDocument.SIZE);
         try {
             return new SettingsSection(
                     file, "", YamlDocument.parse(file.toString(), text).orElse(null), environment);
@@ -136,13 +138,14 @@ final class SettingsSection {
     /** The value itself, or the text of the file in {@code key: {file: name}}. */
     String secret(String key) {
         return entries.get(key) instanceof MappingNode
-                ? textOf(file.resolveSibling(section(key).required("file"))).strip()
+                ? textOf(file.resolveSibling(section(key).required("file")), SettingFiles.SECRET)
+                        .strip()
                 : required(key);
     }
 
-    /** The bytes of the file that the setting names. */
-    ByteString content(String key) {
-        return bytesOf(file.resolveSibling(required(key)));
+    /** The bytes of the dictionary that the setting names. */
+    ByteString dictionary(String key) {
+        return bytesOf(file.resolveSibling(required(key)), SettingFiles.DICTIONARY);
     }
 
     CommandFailure problem(String key, String what) {
@@ -163,9 +166,9 @@ final class SettingsSection {
     }
 
     /** UTF-8, or what a byte order mark says. */
-    private static String textOf(Path file) {
+    private static String textOf(Path file, FileLimit limit) {
         StringWriter text = new StringWriter();
-        try (Reader reader = new YamlUnicodeReader(bytesOf(file).newInput())) {
+        try (Reader reader = new YamlUnicodeReader(bytesOf(file, limit).newInput())) {
             reader.transferTo(text);
         } catch (IOException undecodable) {
             throw invalid(file + " is not UTF-8; save it as UTF-8");
@@ -176,9 +179,9 @@ final class SettingsSection {
         return text.toString();
     }
 
-    private static ByteString bytesOf(Path file) {
+    private static ByteString bytesOf(Path file, FileLimit limit) {
         try {
-            return ByteString.copyFrom(YamlDocument.SIZE.read(file));
+            return ByteString.copyFrom(limit.read(file));
         } catch (FileLimitException tooLarge) {
             throw CommandFailure.usage(tooLarge);
         } catch (NoSuchFileException missing) {

@@ -12,8 +12,8 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
-import dev.quorate.files.FileLimit;
 import dev.quorate.files.FileLimitException;
+import dev.quorate.files.SettingFiles;
 import dev.quorate.files.YamlDocument;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.store.StoreSettings;
@@ -50,10 +50,6 @@ public final class ConfigFile {
     private static final int DEFAULT_SLOTS = 1024;
     private static final Bytes SIXTEEN_ZEROS = Bytes.owning(new byte[16]);
     private static final String NO_TOKEN = "";
-    private static final FileLimit DICTIONARY =
-            new FileLimit("a dictionary", ZstdDictionary.LARGEST_BYTES, "create one with 'kvnode config dictionary'");
-    private static final FileLimit SECRET =
-            new FileLimit("a file with a secret", 1 << 20, "name a file that holds only the secret");
     /** Replaces an address that cannot be read. */
     private static final Address ANY = new Address("127.0.0.1", 0);
 
@@ -471,7 +467,9 @@ public final class ConfigFile {
                 throw new IllegalArgumentException(
                         "other users can read " + file + ", which holds a secret: run chmod 600 " + file);
             }
-            String text = TextFile.read(file, SECRET).replace('\u00a0', ' ').strip();
+            String text = TextFile.read(file, SettingFiles.SECRET)
+                    .replace('\u00a0', ' ')
+                    .strip();
             if (text.isEmpty()) {
                 throw new IllegalArgumentException(file + " is empty: copy it again");
             }
@@ -570,7 +568,7 @@ public final class ConfigFile {
                 section,
                 "dictionary",
                 Bytes.EMPTY,
-                file -> ZstdDictionary.checked(Bytes.owning(DICTIONARY.read(file))));
+                file -> ZstdDictionary.checked(Bytes.owning(SettingFiles.DICTIONARY.read(file))));
     }
 
     private static int slots(String text) {

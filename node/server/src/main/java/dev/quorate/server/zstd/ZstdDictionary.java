@@ -5,13 +5,13 @@ import com.github.luben.zstd.ZstdDictDecompress;
 import com.github.luben.zstd.ZstdDictTrainer;
 import com.github.luben.zstd.ZstdException;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.files.SettingFiles;
 import dev.quorate.server.system.NativeLibraries;
 import java.util.List;
 
 /** Creates and checks dictionaries for the values of a bucket, in the format of {@code zstd --train}. */
 public final class ZstdDictionary {
-    /** The default of {@code zstd --train}. Larger ones do not fit in the processor's cache, and each node that joins receives them. */
-    public static final int LARGEST_BYTES = 112 << 10;
+    public static final int LARGEST_BYTES = SettingFiles.MAX_DICTIONARY_BYTES;
 
     /** More samples do not improve the dictionary, and need several times their size in memory. */
     static final int MOST_SAMPLE_BYTES = 16 << 20;
