@@ -1,7 +1,6 @@
 package dev.quorate.cli.local;
 
 import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -18,17 +17,14 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -506,26 +502,8 @@ public final class ClusterFolder {
     }
 
     private static @Nullable Lock tryLock(Path file) throws IOException {
-        try {
-            if (!Files.exists(file)) {
-                Files.createFile(file);
-            }
-            Object before = key(file);
-            FileChannel channel = FileChannel.open(file, WRITE);
-            // Another command may have deleted the cluster meanwhile, and a lock on a deleted file excludes no other
-            // command.
-            if (FileLocks.tryLock(channel) && Files.exists(file) && Objects.equals(before, key(file))) {
-                return new Lock(channel);
-            }
-            channel.close();
-        } catch (FileAlreadyExistsException | NoSuchFileException changedMeanwhile) {
-            return null;
-        }
-        return null;
-    }
-
-    private static @Nullable Object key(Path file) throws IOException {
-        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        FileChannel channel = FileLocks.tryLockFile(file);
+        return channel == null ? null : new Lock(channel);
     }
 
     /** Deletes the files of the cluster and nothing else: the user may keep other files in the folder. */

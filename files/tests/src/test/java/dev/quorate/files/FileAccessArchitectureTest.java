@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** The programs write with {@link DurableFiles} and read with a {@link FileLimit}. A class that joins one of these lists needs the reason of its line. */
 class FileAccessArchitectureTest {
-    private static final List<String> MODULES = List.of("cli", "node/server", "redis", "certificates", "proto");
+    private static final List<String> MODULES =
+            List.of("cli", "node/server", "redis", "certificates", "proto", "benchmarks");
 
     private static final Pattern WRITE = Pattern.compile(
             "\\bFiles\\s*(\\.|::)(write|writeString|move|copy|newOutputStream|newBufferedWriter|create[A-Z]\\w*)\\b"
@@ -31,10 +32,15 @@ class FileAccessArchitectureTest {
                         // Caches, which are checked before their use and made again.
                         "AdminCertificate RunningClusters ZstdLibrary NativeLibraries LuaLibrary",
                         // Temporary files and probes, which no later process reads.
-                        "CertificateFile CommandMachines DevRunCommand NodeCalls NewFile DiskFault",
+                        "CertificateFile CommandMachines DevRunCommand NodeCalls DiskFault",
                         "ArchiveRecording ScratchCluster ScratchFiles FileHoles",
+                        // The clusters and samples of a benchmark, which end with it.
+                        "RunningCluster CassandraCluster ValkeyCluster OtherStore PartCopies",
+                        "BenchCompressionCommand CommitLogBenchmark",
+                        // Pipes and devices, which cannot be synced.
+                        "ResultFiles",
                         // Lock files and reserved space, which have no content to lose.
-                        "ClusterFolder CursorFile UnfinishedBackup DirectoryLock ReaderTable SpareFile",
+                        "FileLocks CursorFile UnfinishedBackup DirectoryLock ReaderTable SpareFile",
                         // The storage, which writes in place or syncs many changes at once, in an order of its own.
                         "DiskLogFiles SyncedMark RunFolder FileGrowth MainEnvironment LmdbTables UnreadablePages",
                         "FormerData PartCopy PartRestore"));
@@ -47,6 +53,11 @@ class FileAccessArchitectureTest {
                         // What the kernel or one of the system's programs reports.
                         "ProcStat ProcessIdentity ProcessArguments ProcessEntry LockCommand DetachedProcess Screen",
                         "SecretFile DataDirectory PageCache ReadAhead MachineLimits CLibrary",
+                        "Programs AllocatedBytes ProcessorShares ServerProcesses ThreadTimes PageCache",
+                        // What the nodes of a benchmark have written.
+                        "OtherStore ClientAccess RestoreStep SnapshotSteps",
+                        // A published method, which checks the size first. The programs use ManifestFile.
+                        "CheckedJson",
                         // Resources of the jars, and messages that gRPC has limited.
                         "LivePage NativeLibraries LuaInterpreter WireMarshaller",
                         // The files that kvctl keeps for itself and for a local cluster.
