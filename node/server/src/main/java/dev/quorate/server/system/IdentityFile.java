@@ -27,10 +27,10 @@ import java.util.regex.Pattern;
 public final class IdentityFile implements BootSource {
     public static final String NAME = "identity";
 
-    /** Some nodes filled the file up with newlines. */
     /** What a disk writes as a whole or not at all, also when the power fails. */
     private static final int SECTOR_BYTES = 512;
 
+    /** Some nodes filled the file up with newlines. */
     private static final Pattern FORM = Pattern.compile("quorate-identity 1\n"
             + "cluster ([0-9a-f-]{36})\n"
             + "node (n[0-9]{1,9})\n"
