@@ -1,11 +1,11 @@
 package dev.quorate.cli.snapshot;
 
+import dev.quorate.cli.backup.CheckedFiles;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.FileErrors;
 import dev.quorate.files.FileLimitException;
 import dev.quorate.proto.backup.v1.SnapshotList;
-import dev.quorate.proto.files.CheckedJson;
 import java.io.IOException;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
@@ -82,7 +82,7 @@ final class ListFiles {
     static SnapshotList read(Path file) {
         SnapshotList list;
         try {
-            list = CheckedJson.read(file, SnapshotList.newBuilder()).build();
+            list = CheckedFiles.read(file, SnapshotList.newBuilder()).build();
         } catch (FileLimitException tooLarge) {
             throw CommandFailure.usage(tooLarge);
         } catch (IOException failure) {

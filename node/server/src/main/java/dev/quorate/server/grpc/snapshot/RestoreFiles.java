@@ -6,6 +6,7 @@ import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.RestoredRing;
+import dev.quorate.files.ManifestFile;
 import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.backup.v1.SnapshotList;
 import dev.quorate.proto.backup.v1.SnapshotMember;
@@ -47,7 +48,9 @@ public final class RestoreFiles {
     private RestoreFiles() {}
 
     public static PlannedCluster plan(Path file) throws IOException {
-        RestorePlan plan = CheckedJson.read(file, RestorePlan.newBuilder()).build();
+        RestorePlan plan = CheckedJson.parse(
+                        file.toString(), ManifestFile.read(file, CheckedJson.MOST_BYTES), RestorePlan.newBuilder())
+                .build();
         if (!RestorePlans.isReadable(plan)) {
             throw new IOException(
                     file + " has the format '" + plan.getFormat() + "', and a plan has " + RestorePlans.FORMAT

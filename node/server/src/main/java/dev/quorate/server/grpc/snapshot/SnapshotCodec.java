@@ -8,6 +8,7 @@ import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.Security;
 import dev.quorate.core.snapshot.PartReport;
 import dev.quorate.core.snapshot.SnapshotVerdict;
+import dev.quorate.files.ManifestFile;
 import dev.quorate.proto.admin.v1.FinishSnapshotResponse;
 import dev.quorate.proto.admin.v1.StoreProblem;
 import dev.quorate.proto.backup.v1.PartQuorum;
@@ -109,7 +110,11 @@ public final class SnapshotCodec {
     static SnapshotList readList(Path file) throws IOException {
         return readable(
                 file.toString(),
-                CheckedJson.read(file, SnapshotList.newBuilder()).build());
+                CheckedJson.parse(
+                                file.toString(),
+                                ManifestFile.read(file, CheckedJson.MOST_BYTES),
+                                SnapshotList.newBuilder())
+                        .build());
     }
 
     static SnapshotList readable(String file, SnapshotList list) throws IOException {
