@@ -13,6 +13,8 @@ missing_packages() {
     has ip || echo iproute2
     has mkfs.ext4 || echo e2fsprogs
     has mkfs.btrfs || echo btrfs-progs
+    has mkfs.xfs || echo xfsprogs
+    has losetup || echo mount
     [ -e /usr/share/i18n/locales/de_DE ] || echo locales
     pkg-config --exists grpc++ 2>/dev/null || echo libgrpc++-dev
     local tool

@@ -37,7 +37,7 @@ jobs:
         suite: ${{ fromJSON(needs.list.outputs.suites) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    # The tests install Debian's packages, mount file systems and make network namespaces.
+    # The tests install Debian's packages, mount file systems, use FUSE and loop devices, and make network namespaces.
     container:
       image: debian:12
       options: --privileged --init
