@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilder;
@@ -19,7 +20,7 @@ import org.w3c.dom.NodeList;
  *
  * <ul>
  *   <li>{@code --run FOLDER SUITE...}: the failures, the slowest classes and the result of each suite that {@code .ci/run} has left in that folder, and the
- *       suites that did not run. The last line has the totals, and the exit code is 1 unless each suite that ran has passed.
+ *       suites that did not run. The last line has the totals, and the exit code is 1 if a suite has failed, or none ran.
  *   <li>{@code --suite FOLDER SUITE}: the result of one suite.
  *   <li>{@code --totals}: the totals of the build that has started it.
  *   <li>{@code --times}: the seconds of each module in the last build.
@@ -34,6 +35,9 @@ final class Report {
     private static final int FIRST_LINES = 20;
 
     private static final int LAST_LINES = 400;
+
+    /** No installation can give a machine FUSE or loop devices. Any other suite fails if it skips all its tests. */
+    private static final Set<String> OPTIONAL_SUITES = Set.of("power");
 
     private final Map<String, Double> secondsByClass = new TreeMap<>();
     private final Map<String, Long> processorSecondsByClass = new TreeMap<>();
@@ -60,7 +64,7 @@ final class Report {
         }
     }
 
-    /** Returns whether each suite that ran has passed. */
+    /** Returns whether each suite that ran has passed, or was skipped. */
     private static boolean printRun(Path results, List<String> suites) throws Exception {
         Report report = new Report();
         List<SuiteResult> ran = new ArrayList<>();
@@ -76,7 +80,7 @@ final class Report {
         section("Suites", ran.stream().map(SuiteResult::toString).toList());
         section("Suites that did not run, and are not counted", notRun);
         printTotals(report.passed, report.failed.size(), report.skipped.size());
-        return !ran.isEmpty() && ran.stream().allMatch(SuiteResult::hasPassed);
+        return !ran.isEmpty() && ran.stream().allMatch(suite -> suite.hasPassed() || suite.wasSkipped());
     }
 
     /** @param isComplete whether each of its builds has succeeded, and no JVM has crashed */
@@ -85,12 +89,16 @@ final class Report {
             return isComplete && failed == 0 && passed > 0;
         }
 
+        boolean wasSkipped() {
+            return OPTIONAL_SUITES.contains(name) && isComplete && failed == 0 && passed == 0 && skipped > 0;
+        }
+
         @Override
         public String toString() {
             return "suite %-20s %s in %2d min %02d s (tests: %d pass, %d fail, %d skip)%s"
                     .formatted(
                             name,
-                            hasPassed() ? "passed" : "FAILED",
+                            hasPassed() ? "passed" : wasSkipped() ? "SKIPPED" : "FAILED",
                             seconds / 60,
                             seconds % 60,
                             passed,
