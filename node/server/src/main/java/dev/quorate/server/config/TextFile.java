@@ -108,7 +108,7 @@ public final class TextFile {
     /** Makes the buffer ready to be read, and returns whether the stream has ended. */
     private static boolean fill(ByteBuffer bytes, InputStream in) throws IOException {
         // In Java 18 to 23, the overload without an array asks for the position, which a pipe does not have.
-        int length = in.readNBytes(bytes.array(), bytes.position(), bytes.remaining());
+        int length = in.readNBytes(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
         boolean ended = bytes.position(bytes.position() + length).hasRemaining();
         bytes.flip();
         return ended;
