@@ -1,5 +1,8 @@
 package dev.quorate.sdk.transport;
 
+import com.google.protobuf.Any;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.RetryInfo;
 import dev.quorate.sdk.attempts.AttemptHistory;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -8,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the code that a lost connection needs. Otherwise the client's loop would load dozens of classes at the first loss, while the calls to all
+ * Loads the code that a lost connection and a refusal need. Otherwise the client's loop would load dozens of classes at the first one, while the calls to all
  * other nodes wait for it. It opens no connection, and may run on any thread.
  */
 public final class FailoverWarmUp {
@@ -36,7 +39,17 @@ public final class FailoverWarmUp {
 
     public static void run() {
         Failures.ofStream(Status.UNAVAILABLE.withCause(new IOException()), new Metadata(), "", "", 0);
+        Failures.answered(refusal(), "", "", 0);
         CLASSES.forEach(FailoverWarmUp::loadWithNested);
+    }
+
+    /** Its details need protobuf's descriptors, which take far longer to build than all the rest. */
+    private static com.google.rpc.Status refusal() {
+        return com.google.rpc.Status.newBuilder()
+                .addDetails(
+                        Any.pack(ErrorInfo.newBuilder().putMetadata("node", "").build()))
+                .addDetails(Any.pack(RetryInfo.getDefaultInstance()))
+                .build();
     }
 
     /** Returns whether the class exists. */
