@@ -8,7 +8,8 @@ enum FileSystemType {
             "-F -J size=16 -E nodiscard,lazy_itable_init,lazy_journal_init",
             "noauto_da_alloc,noinit_itable,commit=300",
             512),
-    XFS("xfs", "-f -K", "defaults", 512),
+    /** XFS cannot mount after a block of its metadata was torn, so its disk writes 4 KiB whole. */
+    XFS("xfs", "-f -K", "defaults", 4096),
     /** Btrfs relies on the disk to write its superblock of 4 KiB whole. */
     BTRFS("btrfs", "-f -K", "nodiscard", 4096);
 
