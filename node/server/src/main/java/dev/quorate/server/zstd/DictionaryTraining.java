@@ -29,7 +29,7 @@ public final class DictionaryTraining implements AutoCloseable {
         samples++;
         plainBytes += sample.length;
         held.add(sample);
-        if (plainBytes > ZstdDictionary.MOST_SAMPLE_BYTES) {
+        if (plainBytes > ZstdDictionary.MAX_SAMPLE_BYTES) {
             measureHeld();
         }
     }

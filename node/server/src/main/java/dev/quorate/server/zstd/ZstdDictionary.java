@@ -14,7 +14,7 @@ public final class ZstdDictionary {
     public static final int LARGEST_BYTES = SettingFiles.MAX_DICTIONARY_BYTES;
 
     /** More samples do not improve the dictionary, and need several times their size in memory. */
-    static final int MOST_SAMPLE_BYTES = 16 << 20;
+    static final int MAX_SAMPLE_BYTES = 16 << 20;
 
     static {
         NativeLibraries.prepare();
@@ -54,7 +54,7 @@ public final class ZstdDictionary {
         for (byte[] sample : samples) {
             total += sample.length;
         }
-        ZstdDictTrainer trainer = new ZstdDictTrainer((int) Math.min(total, MOST_SAMPLE_BYTES), bytes);
+        ZstdDictTrainer trainer = new ZstdDictTrainer((int) Math.min(total, MAX_SAMPLE_BYTES), bytes);
         for (byte[] sample : samples) {
             if (!trainer.addSample(sample)) {
                 break;
