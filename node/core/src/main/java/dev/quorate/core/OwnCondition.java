@@ -1,10 +1,10 @@
 package dev.quorate.core;
 
-import dev.quorate.core.lifecycle.DiskForecast;
-import dev.quorate.core.lifecycle.WaitingSurvey;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Work;
+import dev.quorate.core.reclaim.DiskForecast;
+import dev.quorate.core.reclaim.WaitingSurvey;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage;
 import java.util.List;

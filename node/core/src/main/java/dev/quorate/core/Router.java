@@ -1,7 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.coordination.Inspection;
-import dev.quorate.core.lifecycle.MemberPoll;
+import dev.quorate.core.gc.MemberPoll;
 import dev.quorate.core.link.LinkGateway;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;

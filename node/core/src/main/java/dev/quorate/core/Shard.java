@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.antientropy.AntiEntropy;
+import dev.quorate.core.changelog.FeedUpkeep;
 import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.Inspection;
@@ -8,11 +9,8 @@ import dev.quorate.core.coordination.feed.ChangeCoordinator;
 import dev.quorate.core.coordination.transaction.TransactionCoordinator;
 import dev.quorate.core.coordination.write.DotMint;
 import dev.quorate.core.fitness.FitnessMonitor;
+import dev.quorate.core.gc.Collector;
 import dev.quorate.core.hints.HintDelivery;
-import dev.quorate.core.lifecycle.Collector;
-import dev.quorate.core.lifecycle.FeedUpkeep;
-import dev.quorate.core.lifecycle.WaitingRecords;
-import dev.quorate.core.lifecycle.WaitingSurvey;
 import dev.quorate.core.link.LinkReceiver;
 import dev.quorate.core.link.Links;
 import dev.quorate.core.model.Bytes;
@@ -35,6 +33,8 @@ import dev.quorate.core.peer.Fitness;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.reclaim.WaitingRecords;
+import dev.quorate.core.reclaim.WaitingSurvey;
 import dev.quorate.core.replica.ChangePages;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.replica.LocalReplica;
@@ -59,6 +59,7 @@ import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.UnlistedLeaves;
+import dev.quorate.core.sweep.Sweep;
 import dev.quorate.core.transfer.Transfers;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CursorToken;
@@ -87,6 +88,7 @@ public final class Shard {
     private final Links links;
     private final LinkReceiver linkReceiver;
     private final Collector collector;
+    private final Sweep sweep;
     private final BackgroundThrottle throttle;
     private final ScanPages scanPages;
     private final ChangePages changePages;
@@ -159,6 +161,7 @@ public final class Shard {
                 config.scanRates(),
                 this::onPeerRequest,
                 transactions::sweeps);
+        this.sweep = new Sweep(replica, throttle, config.scanRates());
         this.scanPages = new ScanPages(replica, throttle, config.scanRates());
         this.changePages = new ChangePages(replica, throttle);
         this.changes = coordinator.forChanges(new CursorToken(config.clusterKey(), config.clusterNumber()));
@@ -176,6 +179,7 @@ public final class Shard {
         LostKeys.divide(entries);
         LoneWrites.divide(entries);
         Transfers.divide(entries);
+        Sweep.divide(entries);
         Collector.divide(entries);
         FeedUpkeep.divide(entries);
     }
@@ -202,6 +206,7 @@ public final class Shard {
         antiEntropy.start();
         hints.start();
         transfers.start();
+        sweep.start();
         collector.start();
         feeds.start();
         replica.orderRepair().start();

@@ -56,7 +56,10 @@ class ArchitectureTest {
             Map.entry("founding", 6),
             Map.entry("coordination", 7),
             Map.entry("transfer", 7),
-            Map.entry("lifecycle", 7),
+            Map.entry("gc", 7),
+            Map.entry("sweep", 7),
+            Map.entry("changelog", 7),
+            Map.entry("reclaim", 7),
             Map.entry("snapshot", 8),
             Map.entry("", 9));
 
@@ -204,7 +207,10 @@ class ArchitectureTest {
                         "..antientropy",
                         "..link",
                         "..transfer",
-                        "..lifecycle")
+                        "..gc",
+                        "..sweep",
+                        "..changelog",
+                        "..reclaim")
                 .or()
                 .haveSimpleName("Shard")
                 .should()

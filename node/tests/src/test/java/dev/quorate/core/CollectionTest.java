@@ -2,8 +2,8 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.lifecycle.Collector;
-import dev.quorate.core.lifecycle.MemberPoll;
+import dev.quorate.core.gc.Collector;
+import dev.quorate.core.gc.MemberPoll;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;

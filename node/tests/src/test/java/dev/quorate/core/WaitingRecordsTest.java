@@ -2,12 +2,12 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.lifecycle.WaitingRecords;
-import dev.quorate.core.lifecycle.WaitingRecords.Prerequisite;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.reclaim.WaitingRecords;
+import dev.quorate.core.reclaim.WaitingRecords.Prerequisite;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Move;

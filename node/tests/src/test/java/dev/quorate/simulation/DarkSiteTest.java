@@ -2,7 +2,7 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.lifecycle.Collector.CollectionStatus;
+import dev.quorate.core.gc.Collector.CollectionStatus;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;

@@ -19,6 +19,7 @@ import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.ObjectDigest;
 import dev.quorate.core.storage.ReplicaTable;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
@@ -210,6 +211,17 @@ public final class LocalReplica {
 
     public long largestRecordBytes() {
         return node.storage().largestBatchBytes() - BESIDE_RECORD;
+    }
+
+    /** Removes a record with its hints and its reminder of that second, also on a full disk. Returns false if storage takes nothing now. */
+    public boolean erase(KeyHash hash, StoredRecord held, int reminderSeconds) {
+        if (node.storage().refusal(Storage.WriteKind.CLIENT_DELETE) != null) {
+            return false;
+        }
+        changes().beforeRemovalOf(held);
+        // A removal that a crash undoes is made again.
+        var unused = records().erase(hash, held, reminderSeconds);
+        return true;
     }
 
     /** Operations that take this long report when each replica answered. Without this call none does. */

@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
-import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.gc.Collector;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.Failure;

@@ -9,7 +9,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
-import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.gc.Collector;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.ring.BucketType;

@@ -1,7 +1,7 @@
 package dev.quorate.server.grpc.admin;
 
-import dev.quorate.core.lifecycle.Collector.CollectionStatus;
-import dev.quorate.core.lifecycle.WaitingRecords;
+import dev.quorate.core.gc.Collector.CollectionStatus;
+import dev.quorate.core.reclaim.WaitingRecords;
 import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.WaitCause;
 import dev.quorate.server.grpc.ProtoValues;

@@ -1,0 +1,133 @@
+package dev.quorate.core.gc;
+
+import dev.quorate.core.model.ByteReader;
+import dev.quorate.core.model.ByteWriter;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.Testimony;
+import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.storage.LeafSums;
+import dev.quorate.core.storage.MerkleTree;
+import dev.quorate.core.version.Tally;
+import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Ended keys of one slot, which one message carries and one shard of any node has together. They are kept as plain numbers, of 24 bytes a key. */
+final class KeyBatch {
+    static final int MAX_KEYS = 4096;
+
+    private static final int WORDS = 3;
+
+    // By position, for the few keys that are counters to fold.
+    private final SortedMap<Integer, Tally.Cut> cuts = new TreeMap<>();
+    private final boolean linked;
+    private long[] words = new long[WORDS * 4];
+    private int size;
+    private int firstLeaf = LeafSums.LEAVES;
+    private int lastLeaf;
+    private int oldestSeconds = DueTable.NEVER;
+
+    KeyBatch(boolean linked) {
+        this.linked = linked;
+    }
+
+    void add(KeyDigest key, int endedSeconds) {
+        KeyHash hash = key.hash();
+        if (key.cut() != null) {
+            cuts.put(size, key.cut());
+        }
+        int at = WORDS * size++;
+        if (at == words.length) {
+            words = Arrays.copyOf(words, 2 * at);
+        }
+        words[at] = hash.high();
+        words[at + 1] = hash.low();
+        words[at + 2] = key.digest();
+        firstLeaf = Math.min(firstLeaf, MerkleTree.leafOf(hash));
+        lastLeaf = Math.max(lastLeaf, MerkleTree.leafOf(hash));
+        oldestSeconds = Math.min(oldestSeconds, endedSeconds);
+    }
+
+    /** In the order of their hashes, neighbours share a block of storage, and their removals share an entry of the log. */
+    KeyBatch sorted() {
+        List<KeyDigest> keys = keys(all());
+        keys.sort(Comparator.comparing(KeyDigest::hash));
+        KeyBatch sorted = new KeyBatch(linked);
+        sorted.words = new long[WORDS * size];
+        keys.forEach(key -> sorted.add(key, oldestSeconds));
+        return sorted;
+    }
+
+    /** False for {@link HomeKeys}. */
+    boolean concernsLinks() {
+        return linked;
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** When its oldest key ended. */
+    int oldestSeconds() {
+        return oldestSeconds;
+    }
+
+    /** Those at the given positions. */
+    List<KeyDigest> keys(BitSet positions) {
+        List<KeyDigest> keys = new ArrayList<>(positions.cardinality());
+        for (int i = positions.nextSetBit(0); i >= 0; i = positions.nextSetBit(i + 1)) {
+            keys.add(new KeyDigest(
+                    new KeyHash(words[WORDS * i], words[WORDS * i + 1]), words[WORDS * i + 2], cuts.get(i)));
+        }
+        return keys;
+    }
+
+    SpanPoll.Question span(List<Testimony.Moment> since) {
+        return new SpanPoll.Question(firstLeaf, lastLeaf, since);
+    }
+
+    BitSet all() {
+        BitSet all = new BitSet(size);
+        all.set(0, size);
+        return all;
+    }
+
+    void write(ByteWriter out) {
+        out.varint(linked ? 1 : 0);
+        out.varint(firstLeaf);
+        out.varint(lastLeaf);
+        out.varint(oldestSeconds);
+        out.varint(cuts.size());
+        cuts.forEach((position, cut) -> {
+            out.varint(position);
+            out.varint(cut.cluster());
+            out.fixed64(cut.epoch());
+        });
+        byte[] bytes = new byte[Long.BYTES * WORDS * size];
+        ByteBuffer.wrap(bytes).asLongBuffer().put(words, 0, WORDS * size);
+        out.sized(Bytes.owning(bytes));
+    }
+
+    static KeyBatch read(ByteReader in) {
+        KeyBatch batch = new KeyBatch(in.varint() == 1);
+        batch.firstLeaf = (int) in.varint();
+        batch.lastLeaf = (int) in.varint();
+        batch.oldestSeconds = (int) in.varint();
+        for (long left = in.varint(); left > 0; left--) {
+            batch.cuts.put((int) in.varint(), new Tally.Cut((int) in.varint(), in.fixed64()));
+        }
+        LongBuffer words = in.sized("bytes of keys").asReadOnlyBuffer().asLongBuffer();
+        batch.size = words.remaining() / WORDS;
+        batch.words = new long[words.remaining()];
+        words.get(batch.words);
+        return batch;
+    }
+}

@@ -1,0 +1,179 @@
+package dev.quorate.core.gc;
+
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Testimony;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.RecordWalk;
+import dev.quorate.core.replica.TermBase;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.storage.EmptyLeaves;
+import dev.quorate.core.storage.LeafSums;
+import dev.quorate.core.storage.Lookup;
+import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.Tally;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** One member's part in a collection. It remembers nothing of it: the leader brings back what the second answer needs. Confined to the event loop. */
+final class Vouching {
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final Folding folding;
+    private final RemovalHistory history;
+    private final EmptyLeaves emptyLeaves;
+    private final Metrics.Counter collected;
+    private final Metrics.Counter postponed;
+    private final Metrics.Counter spansVouched;
+
+    Vouching(LocalReplica local, Folding folding, RemovalHistory history, Metrics.Counter postponed) {
+        this.postponed = postponed;
+        this.history = history;
+        this.emptyLeaves = local.records().emptyLeaves();
+        this.folding = folding;
+        this.local = local;
+        this.node = local.node();
+        this.collected = node.metrics().counter("tombstones_collected_total", "Deleted and expired records removed");
+        this.spansVouched = node.metrics()
+                .counter("tombstones_spans_vouched_total", "Batches of a collection answered without their keys");
+    }
+
+    /**
+     * Neither answer waits for the disk. After the first, a crash shows in the boot number and a stop in good order syncs all. Before the second the ring with the floor was synced
+     * after the record, in the same log.
+     */
+    void vouch(PeerRequest.Vouch request, Consumer<PeerReply> answer) {
+        List<KeyHash> hashes = hashes(request.keys());
+        Testimony.Moment now = history.now();
+        // Taken before the look-ups: what arrives after them is refused by this floor.
+        RingState ring = node.ring().state();
+        BitSet holding = new BitSet();
+        BitSet objecting = new BitSet();
+        RecordWalk.over(
+                local,
+                hashes,
+                (index, lookup) -> {
+                    if (!(lookup instanceof Lookup.Absent)) {
+                        boolean same = lookup instanceof Lookup.Found found
+                                && agrees(
+                                        found.record(),
+                                        request.keys().get(index),
+                                        !request.since().isEmpty());
+                        (same ? holding : objecting).set(index);
+                    }
+                },
+                () -> {
+                    for (Testimony.Moment first : request.since()) {
+                        if (first.node().equals(node.self())) {
+                            objecting.or(history.lostSince(first, hashes));
+                        }
+                    }
+                    answer.accept(
+                            MemberPoll.vouched(List.of(new Testimony(now, holding, objecting)), ring.floor(), ring));
+                });
+    }
+
+    /** Answers for those of the spans that belong to this shard. */
+    void vouch(PeerRequest.VouchForSpans request, Consumer<PeerReply> answer) {
+        List<PeerRequest.SpanAsked> spans = request.spans();
+        int[] own = IntStream.range(0, spans.size())
+                .filter(position -> isOwn(spans.get(position)))
+                .toArray();
+        int[] waiting = {own.length + 1};
+        Runnable surveyed = () -> {
+            if (--waiting[0] == 0) {
+                // All in one task, so the moment and the floor are those of the look.
+                BitSet positions = new BitSet();
+                Arrays.stream(own).forEach(position -> positions.set(position, hasHeldNothing(spans.get(position))));
+                spansVouched.add(positions.cardinality());
+                answer.accept(new PeerReply.SpansVouched(List.of(new PeerReply.EmptySpans(
+                        history.now(), node.ring().state().floor(), positions))));
+            }
+        };
+        for (int position : own) {
+            emptyLeaves.survey(
+                    spans.get(position).firstLeaf(), spans.get(position).lastLeaf(), surveyed);
+        }
+        surveyed.run();
+    }
+
+    private boolean isOwn(PeerRequest.SpanAsked span) {
+        return local.range().contains(span.firstLeaf(), LeafSums.DEPTH)
+                && local.range().contains(span.lastLeaf(), LeafSums.DEPTH);
+    }
+
+    /** Only if the answer for each possible key would be that it holds nothing, and has no objection (rules.md G12). */
+    private boolean hasHeldNothing(PeerRequest.SpanAsked span) {
+        Testimony.Moment first = span.since();
+        return emptyLeaves.areEmpty(span.firstLeaf(), span.lastLeaf())
+                && (first == null || !history.anyLostSince(first, span.firstLeaf(), span.lastLeaf()));
+    }
+
+    private boolean agrees(StoredRecord held, KeyDigest key, boolean secondQuestion) {
+        Tally.Cut cut = key.cut();
+        return cut != null
+                ? folding.vouch(key, cut, held, secondQuestion)
+                : is(held, key)
+                        && local.lifetimes().hasEnded(held.object())
+                        && !local.lifetimes().isKeptForFeed(held)
+                        && (!secondQuestion || isBelowBase(held));
+    }
+
+    /** Whether the versions of a linearizable key go on growing without its record (consensus.md P11). True for other keys. */
+    private boolean isBelowBase(StoredRecord held) {
+        Bucket bucket = local.keyspace().bucketOf(held.key());
+        return !Ballots.areIn(held.object())
+                || bucket != null
+                        && Ballots.of(held.object()).highest()
+                                < TermBase.of(bucket, node.ring().state().floor());
+    }
+
+    /** A record that stays here returns to the others by anti-entropy, and the next run removes it everywhere. */
+    void collect(PeerRequest.Collect request, Consumer<PeerReply> answer) {
+        List<KeyHash> hashes = hashes(request.keys());
+        RecordWalk.jointly(
+                local,
+                hashes,
+                (index, lookup) -> {
+                    if (lookup instanceof Lookup.Found found) {
+                        collect(request.keys().get(index), found.record());
+                    }
+                },
+                () -> answer.accept(PeerReply.Pong.INSTANCE));
+    }
+
+    private void collect(KeyDigest key, StoredRecord held) {
+        Tally.Cut cut = key.cut();
+        if (cut != null) {
+            folding.fold(key, cut, held);
+        } else if (is(held, key)) {
+            boolean erased = local.erase(key.hash(), held, likelyReminderSeconds(held));
+            (erased ? collected : postponed).increment();
+        }
+    }
+
+    /** A value that has expired shows the second of its reminder, which saves a later walk the look-up. A tombstone does not show when it arrived. */
+    private int likelyReminderSeconds(StoredRecord held) {
+        return held.object().isDeleted()
+                ? DueTable.NEVER
+                : (int) Math.min(local.lifetimes().keptUntilSeconds(held), DueTable.NEVER);
+    }
+
+    private boolean is(StoredRecord record, KeyDigest key) {
+        return local.tree().digest(key.hash(), record.object()) == key.digest();
+    }
+
+    private static List<KeyHash> hashes(List<KeyDigest> keys) {
+        return keys.stream().map(KeyDigest::hash).toList();
+    }
+}
