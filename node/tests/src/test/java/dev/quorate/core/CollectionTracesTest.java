@@ -197,7 +197,33 @@ class CollectionTracesTest {
                     d.startAs(d.startNo());
                     // As the operator's file "recover" does, or a peer that remembers a longer log.
                     var unused = d.core().shard().recoverOldCopy();
-                }));
+                })),
+        G18_AN_OUTSIDER_IS_EMPTY_AGAIN(
+                "G18_THE_SECOND_POLL_OMITS_THE_FIRST_MOMENT", G5_A_FALLBACK_GETS_THE_VALUE_AND_HANDS_IT_OVER.events),
+        G19_A_FALLBACK_WITH_THE_VALUE_ANSWERS_NO_POLL("G19_A_SILENT_MEMBER_IS_AN_OUTSIDER", world -> {
+            Bytes context = world.put("v", null);
+            world.send(world.d, world.copyFrom(world.a).keptFor(world.b));
+            world.delete(context);
+            world.holdHintsAnd(message -> message.request() instanceof PeerRequest.VouchForSpans);
+            world.letPollExpire();
+            world.collect();
+            world.cluster.pass(LifecycleWorld.QUICK.maxWaitForMember());
+            world.deliverHints();
+        }),
+        G20_AN_OUTSIDER_GETS_THE_VALUE_AFTER_THE_FIRST_POLL(
+                "G20_THE_FIRST_POLL_IS_USED_TWICE", CollectionTracesTest::keepLateValueInFallback),
+        G21_A_FALLBACK_PASSES_THE_VALUE_ON_BEFORE_IT_ANSWERS_THE_FIRST_POLL("G21_A_LATE_ANSWER_COUNTS", world -> {
+            PeerRequest.Replicate late = putAndDelete(world);
+            world.holdHintsAnd(message -> message.request() instanceof PeerRequest.VouchForSpans);
+            world.letPollExpire();
+            world.nextRing();
+            world.send(world.d, late.keptFor(world.b));
+            PeerRequest.Replicate repair = world.copyFrom(world.d);
+            removeRecord(world, world.d);
+            world.cluster.releaseAll();
+            world.raiseFloor();
+            world.send(world.c, repair);
+        });
 
         private final String mistake;
         private final Consumer<LifecycleWorld> events;

@@ -221,6 +221,14 @@ class LifecycleWorld {
         cluster.pass(Duration.ofSeconds(6));
     }
 
+    /** Lets what has ended ripen, and the leader wait in vain for an answer to its first poll. It then sends its keys. */
+    void letPollExpire() {
+        for (int step = 0; step < 300 && cluster.node(a).count("tombstones_polls_expired_total") == 0; step++) {
+            cluster.pass(Duration.ofMillis(100));
+        }
+        cluster.pass(Duration.ofMillis(100));
+    }
+
     void nextRing() {
         change(edit -> edit);
     }

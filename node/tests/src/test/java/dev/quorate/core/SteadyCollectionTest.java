@@ -165,7 +165,7 @@ class SteadyCollectionTest {
         assertThatAllIsCollected();
     }
 
-    private void begin(BucketType ofBucket, int portionKeys) {
+    private void begin(BucketType ofBucket, int chunkKeys) {
         type = ofBucket;
         Bucket bucket = new Bucket(
                         "short",
@@ -179,7 +179,7 @@ class SteadyCollectionTest {
                         Bucket.Repair.ASYNC,
                         Bytes.EMPTY)
                 .withType(type, 0);
-        world = new LifecycleWorld(bucket.name(), LifecycleWorld.QUICK.withPortionKeys(portionKeys), bucket);
+        world = new LifecycleWorld(bucket.name(), LifecycleWorld.QUICK.withChunkKeys(chunkKeys), bucket);
     }
 
     private void writeAndRaiseFloor() {

@@ -6,6 +6,7 @@ import dev.quorate.core.runtime.Metrics;
 record CollectionCounters(
         Metrics.Counter postponed,
         Metrics.Counter repeated,
+        Metrics.Counter expiredPolls,
         Metrics.Counter scratchBytes,
         Metrics.Counter scratchFailures) {
     static CollectionCounters of(Metrics metrics) {
@@ -14,6 +15,9 @@ record CollectionCounters(
                 metrics.counter(
                         "tombstones_questions_repeated_total",
                         "Questions of collections repeated because a member was away"),
+                metrics.counter(
+                        "tombstones_polls_expired_total",
+                        "Polls of collections that a member did not answer within four minutes"),
                 metrics.counter(
                         "tombstones_scratch_bytes_total", "Bytes that large collections wrote to scratch files"),
                 metrics.counter("tombstones_scratch_failures_total", "Failed writes and reads of those files"));

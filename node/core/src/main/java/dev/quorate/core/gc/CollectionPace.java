@@ -17,12 +17,12 @@ final class CollectionPace {
     /** Lets a flush catch up before storage refuses the writes of clients. It is bounded, since those may keep storage busy for ever. */
     private static final Duration STORAGE_PAUSE = Duration.ofMillis(50);
 
-    /** How much is due. */
+    /** How many keys are eligible. */
     enum Volume {
-        /** Less than a portion. */
+        /** Less than a chunk. */
         LOW(1, 2048),
         HIGH(0.5, 2048),
-        /** More than the latest walk could reach. The clients that keep the node busy are those whose keys end, so they have to yield. */
+        /** More than the latest scan could reach. The clients that keep the node busy are those whose keys end, so they have to yield. */
         BEHIND(0.8, 8192);
 
         private final double timeShare;
@@ -53,7 +53,7 @@ final class CollectionPace {
         throttle.shareTime(BackgroundActivity.COLLECTION, next.timeShare, 1);
     }
 
-    /** The walk under way has turned out to be a long one. */
+    /** The scan under way has turned out to be a long one. */
     void hurry() {
         if (volume == Volume.LOW) {
             follow(Volume.HIGH);

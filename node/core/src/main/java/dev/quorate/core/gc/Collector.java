@@ -1,7 +1,7 @@
 package dev.quorate.core.gc;
 
 import dev.quorate.core.gc.CollectionPace.Volume;
-import dev.quorate.core.gc.WalkHistory.WalkScope;
+import dev.quorate.core.gc.ScanSchedule.ScanScope;
 import dev.quorate.core.link.Links;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
@@ -16,29 +16,24 @@ import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.version.StoredRecord;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Frees the space of one shard's deleted and expired keys. Below level 3 nothing runs here. Confined to the event loop. */
+/** Starts one {@link CollectionRun} after the other for a shard's keys, and answers the runs of other nodes. Below level 3 nothing runs here. Confined to the event loop. */
 public final class Collector {
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-
     /** After a run that a linked cluster held up, which this node cannot foresee, the links are not asked for so many intervals. */
     private static final int INTERVALS_WITHOUT_LINKS = 6;
 
     /**
-     * @param overdueSeconds for how long the oldest key has been due that the latest walk or run left behind or did not reach; 0 if there is none
+     * @param overdueSeconds for how long the oldest key has been eligible that the latest scan or run left behind or did not reach; 0 if there is none
      * @param nodes the members that this node does not reach
      * @param links the names of those that are not open, or held the latest run up
      * @param bytesForLinks about so many bytes of this node's records wait for those links
-     * @param behind whether more keys were due than the latest run could take
+     * @param behind whether more keys were eligible than the latest run could take
      */
     public record CollectionStatus(
             long overdueSeconds, List<NodeId> nodes, List<String> links, long bytesForLinks, boolean behind) {
@@ -59,24 +54,21 @@ public final class Collector {
     /** Ends what the crash of a transaction's coordinator has left. */
     public interface TransactionSweep {
         /** Returns false if the transaction has started since that second, and so may still be under way. */
-        boolean sweeps(StoredRecord unsettled, int ripeSeconds);
+        boolean sweeps(StoredRecord unsettled, int eligibleBeforeSeconds);
     }
 
     private final LocalReplica local;
     private final TransactionSweep transactions;
     private final NodeContext node;
     private final LifecycleConfig config;
-    private final int ownCluster;
-    private final Links links;
-    private final Folding folding;
+    private final CollectionContext context;
+    private final CounterFolding folding;
     private final RemovalHistory history;
-    private final Vouching vouching;
-    private final MemberPoll members;
+    private final Participant participant;
     private final CollectionPace pace;
-    private final CollectionCounters counters;
-    private final WalkHistory walks;
+    private final ScanSchedule schedule;
     private long asksLinksFromNanos;
-    private SortedSet<Integer> inTheWay = new TreeSet<>();
+    private SortedSet<Integer> obstacles = new TreeSet<>();
 
     /** @param own this shard, as peers reach it */
     public Collector(
@@ -91,15 +83,19 @@ public final class Collector {
         this.local = local;
         this.node = local.node();
         this.config = local.lifetimes().config();
-        this.ownCluster = ownCluster;
-        this.links = links;
-        this.folding = new Folding(local, ownCluster);
+        this.folding = new CounterFolding(local, ownCluster);
         this.history = new RemovalHistory(local);
-        this.counters = CollectionCounters.of(node.metrics());
-        this.vouching = new Vouching(local, folding, history, counters.postponed());
-        this.members = new MemberPoll(local, own);
         this.pace = new CollectionPace(throttle, rates, local.range());
-        this.walks = new WalkHistory(config.takeOver());
+        this.context = new CollectionContext(
+                new MemberPoll(local, own),
+                ownCluster,
+                links,
+                new MemberAbsences(node, config),
+                pace,
+                CollectionCounters.of(node.metrics()));
+        this.participant =
+                new Participant(local, folding, history, context.counters().postponed());
+        this.schedule = new ScanSchedule(config.takeOver());
         this.asksLinksFromNanos = node.clock().nanos();
         node.metrics()
                 .gauge(
@@ -110,7 +106,7 @@ public final class Collector {
                 .gauge(
                         "tombstones_waiting_for_links_bytes",
                         "Ended records that wait for a linked cluster",
-                        walks::bytesForLinks);
+                        schedule::bytesForLinks);
         node.metrics()
                 .gauge(
                         "tombstones_waiting_seconds",
@@ -137,150 +133,124 @@ public final class Collector {
     }
 
     public void start() {
-        node.ring().once(Feature.COLLECTING, this::walkLater);
+        node.ring().once(Feature.COLLECTING, () -> {
+            context.absences().watch();
+            scanLater();
+        });
     }
 
     /** Answers a leader, or a node that asks for one in a linked cluster. */
     public void onPeerRequest(PeerRequest.OfCollection request, Consumer<PeerReply> answer) {
-        if (request instanceof PeerRequest.Vouch vouch) {
-            vouching.vouch(vouch, answer);
-        } else if (request instanceof PeerRequest.VouchForSpans spans) {
-            vouching.vouch(spans, answer);
-        } else if (request instanceof PeerRequest.Collect collect) {
-            pace.beforeWriting(() -> vouching.collect(collect, answer));
+        if (request instanceof PeerRequest.Vouch probe) {
+            participant.vote(probe, answer);
+        } else if (request instanceof PeerRequest.VouchForSpans poll) {
+            participant.vote(poll, answer);
+        } else if (request instanceof PeerRequest.Collect purge) {
+            pace.beforeWriting(() -> participant.purge(purge, answer));
         } else {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
         }
     }
 
-    private void walkLater() {
-        node.timers().after(config.interval(), this::walk);
+    private void scanLater() {
+        node.timers().after(config.interval(), this::scan);
     }
 
-    private void walk() {
+    private void scan() {
         if (!node.time().isAgreed()) {
-            walkLater();
+            scanLater();
             return;
         }
-        int ripeSeconds =
+        int eligibleBeforeSeconds =
                 (int) Math.max(0, local.nowSeconds() - config.ripening().toSeconds());
-        DueWalk walk = new DueWalk(local, folding, transactions, pace, walks.next(scope(), ripeSeconds));
-        walk.gather(portion -> {
-            if (portion.isEmpty()) {
-                walked(walk, new TreeSet<>(), walk.hasWorkAhead());
-                walkAgain(walk.hasRemindersAhead());
-            } else {
-                extend(new CollectionRun(local, ownCluster, pace, new Calls(), walk.home(), counters), walk, portion);
-            }
-        });
+        ExpiryScan scan =
+                new ExpiryScan(local, folding, transactions, pace, schedule.next(scope(), eligibleBeforeSeconds));
+        CollectionRun.start(context, scan, new RunReview(scan));
     }
 
-    private WalkScope scope() {
-        if (node.ring().state().paused() || !unreachable().isEmpty()) {
-            return WalkScope.NONE;
+    private ScanScope scope() {
+        if (node.ring().state().paused() || context.absences().hasLongAbsence()) {
+            return ScanScope.NONE;
         }
-        return !backsOff() && MemberPoll.linksOf(node.ring().state()).stream().allMatch(links::isOpen)
-                ? WalkScope.ALL
-                : WalkScope.HOME;
+        return !backsOff() && MemberPoll.linksOf(node.ring().state()).stream().allMatch(context.links()::isOpen)
+                ? ScanScope.ALL
+                : ScanScope.LOCAL;
     }
 
     private boolean backsOff() {
         return node.clock().nanos() - asksLinksFromNanos < 0;
     }
 
-    private void extend(CollectionRun run, DueWalk walk, List<KeyBatch> portion) {
-        run.add(portion, () -> {
-            if (run.takesMore() && !walk.hasEnded()) {
-                walk.gather(next -> extend(run, walk, next));
+    /** Sets the pace and plans the next scan by the outcome of one run. */
+    private final class RunReview implements CollectionRun.CollectionListener {
+        private final ExpiryScan scan;
+        private boolean behind;
+        private boolean busy;
+
+        RunReview(ExpiryScan scan) {
+            this.scan = scan;
+        }
+
+        @Override
+        public void scanEnded(boolean blocked) {
+            // A run that was blocked shows neither that this node is behind nor that it has caught up.
+            behind = scan.hasWorkAhead() && (pace.isBehind() || !blocked);
+            if (behind) {
+                pace.follow(Volume.BEHIND);
+                schedule.postponed(scan.result().oldestLeftSeconds());
+            }
+            // Keys that become eligible in a pause make the next run longer, so each would wait for several such
+            // pauses.
+            busy = behind || scan.isLong() && scan.hasLasted(config.interval());
+        }
+
+        @Override
+        public void runEnded(RunProgress progress, SortedSet<Integer> clusters) {
+            ScanScope scope = scan.plan().scope();
+            schedule.scanned(scan.plan(), scan.result());
+            if (scan.hasPassedOver()) {
+                schedule.passedOver(scope);
+            }
+            pace.follow(behind ? Volume.BEHIND : scan.isLong() ? Volume.HIGH : Volume.LOW);
+            noteObstacles(scope, clusters);
+            schedule.postponed(progress.oldestLeftSeconds());
+            schedule.left(scope, progress.oldestLeftSeconds(), progress.wasInterrupted());
+            if (progress.hasCollectedMost()) {
+                schedule.collected(scope);
+            }
+            if (progress.hasFoundKeys() ? busy && progress.hasCollected() : scan.hasEntriesAhead()) {
+                scan();
             } else {
-                finish(run, walk);
+                scanLater();
             }
-        });
+        }
     }
 
-    private void finish(CollectionRun run, DueWalk walk) {
-        // A run that was interrupted shows neither that this node is behind nor that it has caught up.
-        boolean behind = walk.hasWorkAhead() && (pace.isBehind() || !run.wasInterrupted());
-        if (behind) {
-            pace.follow(Volume.BEHIND);
-            walks.postponed(walk.result().oldestLeftSeconds());
-        }
-        // Keys that ripen in a pause make the next run longer, so each would wait for several such pauses.
-        boolean busy = behind || walk.isLong() && walk.hasLasted(config.interval());
-        run.finish(() -> {
-            walked(walk, run.inTheWay(), behind);
-            walks.postponed(run.oldestLeftSeconds());
-            walks.left(walk.plan().scope(), run.oldestLeftSeconds(), run.wasInterrupted());
-            if (run.hasCollectedMost()) {
-                walks.collected(walk.plan().scope());
-            }
-            walkAgain(busy && run.hasCollected());
-        });
-    }
-
-    private void walked(DueWalk walk, SortedSet<Integer> obstacles, boolean behind) {
-        walks.walked(walk.plan(), walk.result());
-        if (walk.hasPassedOver()) {
-            walks.passedOver(walk.plan().scope());
-        }
-        pace.follow(behind ? Volume.BEHIND : walk.isLong() ? Volume.HIGH : Volume.LOW);
-        if (walk.plan().scope() == WalkScope.ALL) {
-            inTheWay = obstacles;
-            if (obstacles.stream().anyMatch(cluster -> cluster != ownCluster)) {
+    private void noteObstacles(ScanScope ofRun, SortedSet<Integer> clusters) {
+        if (ofRun == ScanScope.ALL) {
+            obstacles = clusters;
+            if (clusters.stream().anyMatch(cluster -> cluster != context.ownCluster())) {
                 asksLinksFromNanos = node.clock().nanos()
                         + INTERVALS_WITHOUT_LINKS * config.interval().toNanos();
             } else {
-                walks.linksHaveAnswered();
+                schedule.linksHaveAnswered();
             }
-        } else if (!backsOff() && scope() != WalkScope.ALL) {
+        } else if (!backsOff() && scope() != ScanScope.ALL) {
             // No run will soon show whether they still are.
-            inTheWay.clear();
+            obstacles.clear();
         }
-    }
-
-    private void walkAgain(boolean atOnce) {
-        if (atOnce) {
-            walk();
-        } else {
-            walkLater();
-        }
-    }
-
-    private final class Calls implements CollectionRun.ClusterCalls {
-        @Override
-        public void askForSpans(List<SpanPoll.Question> questions, Consumer<List<Map<NodeId, PeerReply>>> then) {
-            SpanPoll.ask(node, members.own(), questions, CALL_TIMEOUT, then);
-        }
-
-        @Override
-        public void take(
-                int cluster,
-                PeerRequest.OfCollection step,
-                Map<NodeId, PeerReply> empty,
-                Consumer<@Nullable PeerReply> then) {
-            if (cluster == ownCluster) {
-                members.take(step, empty, CALL_TIMEOUT, then::accept);
-            } else {
-                links.call(cluster, step, then);
-            }
-        }
-    }
-
-    private List<NodeId> unreachable() {
-        return node.ring().state().withDisks().stream()
-                .filter(member -> !node.reachable(member))
-                .toList();
     }
 
     private long overdueSeconds() {
-        return Math.max(0, local.nowSeconds() - config.ripening().toSeconds() - walks.oldestLeftSeconds());
+        return Math.max(0, local.nowSeconds() - config.ripening().toSeconds() - schedule.oldestLeftSeconds());
     }
 
     public CollectionStatus status() {
         List<String> names = node.ring().state().links().stream()
-                .filter(link -> !links.isOpen(link.number()) || inTheWay.contains(link.number()))
+                .filter(link -> !context.links().isOpen(link.number()) || obstacles.contains(link.number()))
                 .map(ClusterLink::name)
                 .toList();
-        return new CollectionStatus(overdueSeconds(), unreachable(), names, walks.bytesForLinks(), pace.isBehind());
+        return new CollectionStatus(
+                overdueSeconds(), context.absences().absent(), names, schedule.bytesForLinks(), pace.isBehind());
     }
 }

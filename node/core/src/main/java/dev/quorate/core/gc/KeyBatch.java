@@ -3,12 +3,10 @@ package dev.quorate.core.gc;
 import dev.quorate.core.model.ByteReader;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.peer.Compared.KeyDigest;
-import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.storage.DueTable;
-import dev.quorate.core.storage.LeafSums;
-import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.version.Tally;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
@@ -20,7 +18,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Ended keys of one slot, which one message carries and one shard of any node has together. They are kept as plain numbers, of 24 bytes a key. */
+/** Eligible keys of one span, which one message carries. They are kept as plain numbers, of 24 bytes a key. */
 final class KeyBatch {
     static final int MAX_KEYS = 4096;
 
@@ -28,19 +26,21 @@ final class KeyBatch {
 
     // By position, for the few keys that are counters to fold.
     private final SortedMap<Integer, Tally.Cut> cuts = new TreeMap<>();
+    private final Span span;
     private final boolean linked;
     private long[] words = new long[WORDS * 4];
     private int size;
-    private int firstLeaf = LeafSums.LEAVES;
-    private int lastLeaf;
     private int oldestSeconds = DueTable.NEVER;
 
-    KeyBatch(boolean linked) {
+    KeyBatch(Span span, boolean linked) {
+        this.span = span;
         this.linked = linked;
     }
 
     void add(KeyDigest key, int endedSeconds) {
         KeyHash hash = key.hash();
+        // An outsider of the span has not voted on any other key (rules.md G12).
+        Check.state(span.contains(hash), "a key lies outside of %s", span);
         if (key.cut() != null) {
             cuts.put(size, key.cut());
         }
@@ -51,8 +51,6 @@ final class KeyBatch {
         words[at] = hash.high();
         words[at + 1] = hash.low();
         words[at + 2] = key.digest();
-        firstLeaf = Math.min(firstLeaf, MerkleTree.leafOf(hash));
-        lastLeaf = Math.max(lastLeaf, MerkleTree.leafOf(hash));
         oldestSeconds = Math.min(oldestSeconds, endedSeconds);
     }
 
@@ -60,13 +58,13 @@ final class KeyBatch {
     KeyBatch sorted() {
         List<KeyDigest> keys = keys(all());
         keys.sort(Comparator.comparing(KeyDigest::hash));
-        KeyBatch sorted = new KeyBatch(linked);
+        KeyBatch sorted = new KeyBatch(span, linked);
         sorted.words = new long[WORDS * size];
         keys.forEach(key -> sorted.add(key, oldestSeconds));
         return sorted;
     }
 
-    /** False for {@link HomeKeys}. */
+    /** False for {@link LocalKeys}. */
     boolean concernsLinks() {
         return linked;
     }
@@ -90,8 +88,8 @@ final class KeyBatch {
         return keys;
     }
 
-    SpanPoll.Question span(List<Testimony.Moment> since) {
-        return new SpanPoll.Question(firstLeaf, lastLeaf, since);
+    Span span() {
+        return span;
     }
 
     BitSet all() {
@@ -101,9 +99,9 @@ final class KeyBatch {
     }
 
     void write(ByteWriter out) {
+        out.varint(span.firstLeaf());
+        out.varint(span.lastLeaf());
         out.varint(linked ? 1 : 0);
-        out.varint(firstLeaf);
-        out.varint(lastLeaf);
         out.varint(oldestSeconds);
         out.varint(cuts.size());
         cuts.forEach((position, cut) -> {
@@ -117,9 +115,7 @@ final class KeyBatch {
     }
 
     static KeyBatch read(ByteReader in) {
-        KeyBatch batch = new KeyBatch(in.varint() == 1);
-        batch.firstLeaf = (int) in.varint();
-        batch.lastLeaf = (int) in.varint();
+        KeyBatch batch = new KeyBatch(new Span((int) in.varint(), (int) in.varint()), in.varint() == 1);
         batch.oldestSeconds = (int) in.varint();
         for (long left = in.varint(); left > 0; left--) {
             batch.cuts.put((int) in.varint(), new Tally.Cut((int) in.varint(), in.fixed64()));

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which records a shard may have lost since its first answer in a collection, by a crash or a removal (rules.md G4, G5). A process that stops in good
+ * Tells which records a shard may have lost since its first vote in a collection, by a crash or a removal (rules.md G4, G5). A process that stops in good
  * order loses nothing, and leaves a note of its removals, so the next one can answer for both (G13 to G15). Confined to the event loop.
  */
 final class RemovalHistory {
@@ -114,7 +114,7 @@ final class RemovalHistory {
 
     /** The positions in {@code hashes} of the keys whose records may have been lost since that moment. */
     BitSet lostSince(Testimony.Moment first, List<KeyHash> hashes) {
-        // It may have held an old value between the questions, and passed it on (rules.md G5).
+        // It may have held an old value between the probes, and passed it on (rules.md G5).
         BitSet lost = log.removedSince(countAt(first), hashes);
         for (int i = 0; !isOfThisProcess(first) && i < hashes.size(); i++) {
             int leaf = MerkleTree.leafOf(hashes.get(i));
@@ -141,7 +141,7 @@ final class RemovalHistory {
 
     private boolean mayBeLostBeforeStart(Testimony.Moment first, int firstLeaf, int lastLeaf) {
         StopNote note = predecessor;
-        // Without a note of that process, a crash may have undone what the first answer saw (rules.md G4).
+        // Without a note of that process, a crash may have undone what the first vote saw (rules.md G4).
         boolean lost = note == null
                 || note.boot != first.boot()
                 || !isNextStartAfter(note.boot)

@@ -2,117 +2,198 @@ package dev.quorate.core.gc;
 
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
-import dev.quorate.core.peer.Compared.KeyDigest;
-import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.storage.LeafSums;
-import dev.quorate.core.storage.MerkleTree;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.IntSummaryStatistics;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the members whether they hold anything in the spans of some batches of keys, with one message to each. A member that holds nothing there has given
- * its answer for every key of the batch, and need not receive them (rules.md G12). Confined to the event loop.
+ * One poll for {@link Outsiders}: asks members whether they hold anything in some spans, with one message for up to 1024 of them. Each member may answer
+ * at another time. Confined to the event loop.
  */
 final class SpanPoll {
-    /**
-     * The leaves in which the keys of a batch lie, both included.
-     *
-     * @param since as in {@link PeerRequest.Vouch}
-     */
-    record Question(int firstLeaf, int lastLeaf, List<Testimony.Moment> since) {
-        static Question about(List<KeyDigest> keys, List<Testimony.Moment> since) {
-            IntSummaryStatistics leaves =
-                    keys.stream().mapToInt(key -> MerkleTree.leafOf(key.hash())).summaryStatistics();
-            return new Question(leaves.getMin(), leaves.getMax(), since);
+    /** What one message asks of one member. */
+    private static final class Inquiry {
+        final NodeId member;
+        final List<PeerRequest.SpanAsked> spans = new ArrayList<>();
+
+        Inquiry(NodeId member) {
+            this.member = member;
         }
     }
 
-    /** The spans about which one member is asked, and the positions of their questions. */
-    private record Inquiry(List<PeerRequest.SpanAsked> spans, List<Integer> positions) {}
-
+    private final MemberPoll members;
     private final NodeContext node;
-    private final RingState ring;
-    private final Map<NodeId, Inquiry> inquiries = new TreeMap<>();
-    private final List<Map<NodeId, PeerReply>> answers = new ArrayList<>();
-    private int ended;
+    private final Outsiders result;
+    private final long minWatermark;
+    private final Map<NodeId, Inquiry> latestByMember = new TreeMap<>();
+    private final Set<Inquiry> unanswered = new LinkedHashSet<>();
+    private DeadlineWheel.Handle deadline = DeadlineWheel.Handle.NONE;
+    // Null unless the poll is under way.
+    private @Nullable Consumer<Boolean> then;
 
-    private SpanPoll(NodeContext node) {
-        this.node = node;
-        this.ring = node.ring().state();
+    private SpanPoll(MemberPoll members, Outsiders result, long minWatermark) {
+        this.members = members;
+        this.node = members.local().node();
+        this.result = result;
+        this.minWatermark = minWatermark;
     }
 
     /**
-     * @param questions at most {@link PeerRequest.VouchForSpans#MAX_SPANS}
-     * @param then receives for each question the answers of the members that need no keys; none below the level of such answers
+     * Asks the members that do not own the spans, since owners nearly always hold something. Below the level of such answers it asks nobody.
+     *
+     * @param since the moments of the members' first votes, if a leader in a linked cluster wants them confirmed
      */
-    static void ask(
-            NodeContext node,
-            OwnNode own,
-            List<Question> questions,
-            Duration timeout,
-            Consumer<List<Map<NodeId, PeerReply>>> then) {
-        SpanPoll poll = new SpanPoll(node);
-        questions.forEach(poll::add);
-        poll.send(own, timeout, then);
+    static SpanPoll ofNonOwners(
+            MemberPoll members, Collection<Span> spans, List<Testimony.Moment> since, Outsiders result) {
+        SpanPoll poll = new SpanPoll(members, result, 0);
+        RingState ring = poll.node.ring().state();
+        List<NodeId> polled = ring.allows(Feature.SCALABLE_COLLECTION) ? ring.withDisks() : List.of();
+        Map<NodeId, Testimony.Moment> moments = new TreeMap<>();
+        since.forEach(moment -> moments.put(moment.node(), moment));
+        for (Span span : spans) {
+            result.open(span);
+            int slot = KeyHash.firstOf(span.firstLeaf(), LeafSums.DEPTH)
+                    .slot(ring.table().log2Slots());
+            for (NodeId member : polled) {
+                if (!ring.table().owns(member, slot)) {
+                    poll.add(member, span, moments.get(member));
+                }
+            }
+        }
+        return poll;
     }
 
-    private void add(Question question) {
-        int position = answers.size();
-        answers.add(new TreeMap<>());
-        if (!ring.allows(Feature.SCALABLE_COLLECTION)) {
-            return;
+    /** Asks the outsiders of a first poll whether they have held nothing since. An answer counts only with a low watermark above that ring (rules.md G7). */
+    static SpanPoll toConfirm(MemberPoll members, Outsiders first, long ringToPass, Outsiders result) {
+        SpanPoll poll = new SpanPoll(members, result, ringToPass + 1);
+        for (Span span : first.spans()) {
+            result.open(span);
+            // Each span has its own moment, since each event loop of a member counts its own removals (rules.md G18).
+            first.of(span).forEach((member, vote) -> poll.add(member, span, vote.moment()));
         }
-        // Owners nearly always hold something, so they get the keys at once.
-        TreeSet<NodeId> others = new TreeSet<>(ring.withDisks());
-        int slot = KeyHash.firstOf(question.firstLeaf, LeafSums.DEPTH)
-                .slot(ring.table().log2Slots());
-        ring.table().owners(slot).forEach(others::remove);
-        Map<NodeId, Testimony.Moment> since = new TreeMap<>();
-        question.since.forEach(moment -> since.put(moment.node(), moment));
-        for (NodeId member : others) {
-            Inquiry inquiry =
-                    inquiries.computeIfAbsent(member, first -> new Inquiry(new ArrayList<>(), new ArrayList<>()));
-            inquiry.spans.add(new PeerRequest.SpanAsked(question.firstLeaf, question.lastLeaf, since.get(member)));
-            inquiry.positions.add(position);
+        return poll;
+    }
+
+    private void add(NodeId member, Span span, Testimony.@Nullable Moment since) {
+        Inquiry inquiry = latestByMember.get(member);
+        if (inquiry == null || inquiry.spans.size() == PeerRequest.VouchForSpans.MAX_SPANS) {
+            inquiry = new Inquiry(member);
+            latestByMember.put(member, inquiry);
+            unanswered.add(inquiry);
+        }
+        inquiry.spans.add(new PeerRequest.SpanAsked(span.firstLeaf(), span.lastLeaf(), since));
+    }
+
+    /** Asks each member once. */
+    void askOnce(Duration timeout, Runnable done) {
+        begin(complete -> done.run(), inquiry -> send(inquiry, timeout, () -> close(inquiry)));
+    }
+
+    /**
+     * Repeats each call until it is answered, for as long as a member may take to restart.
+     *
+     * @param done receives whether all have answered
+     */
+    void askUntilAnswered(CollectionCounters counters, Consumer<Boolean> done) {
+        if (!unanswered.isEmpty()) {
+            deadline = node.timers().after(config().maxWaitForMember(), () -> {
+                counters.expiredPolls().increment();
+                end(false);
+            });
+        }
+        begin(done, inquiry -> sendUntilAnswered(inquiry, counters));
+    }
+
+    private void begin(Consumer<Boolean> done, Consumer<Inquiry> ask) {
+        then = done;
+        if (unanswered.isEmpty()) {
+            end(true);
+        } else {
+            List.copyOf(unanswered).forEach(ask);
         }
     }
 
-    private void send(OwnNode own, Duration timeout, Consumer<List<Map<NodeId, PeerReply>>> then) {
-        if (inquiries.isEmpty()) {
-            then.accept(answers);
-        }
-        inquiries.forEach((member, inquiry) ->
-                node.ask(member, own, new PeerRequest.VouchForSpans(List.copyOf(inquiry.spans)), timeout, reply -> {
-                    note(member, inquiry, reply);
-                    if (++ended == inquiries.size()) {
-                        then.accept(answers);
-                    }
-                }));
+    private void sendUntilAnswered(Inquiry inquiry, CollectionCounters counters) {
+        Runnable repeat = () -> {
+            if (hasEnded()) {
+                return;
+            }
+            if (node.ring().state().withDisks().contains(inquiry.member)) {
+                counters.repeated().increment();
+                sendUntilAnswered(inquiry, counters);
+            } else {
+                close(inquiry);
+            }
+        };
+        send(inquiry, MemberPoll.CALL_TIMEOUT, () -> node.timers().after(config().pollRetry(), repeat));
     }
 
-    private void note(NodeId member, Inquiry inquiry, @Nullable PeerReply reply) {
-        if (!(reply instanceof PeerReply.SpansVouched vouched)) {
-            return;
+    private void send(Inquiry inquiry, Duration timeout, Runnable failed) {
+        PeerRequest request = new PeerRequest.VouchForSpans(List.copyOf(inquiry.spans));
+        node.ask(inquiry.member, members.own(), request, timeout, reply -> {
+            // A first answer that comes now may be later than the ring which the low watermark has to pass (rules.md
+            // G21).
+            if (hasEnded()) {
+                return;
+            }
+            if (reply instanceof PeerReply.SpansVouched answer && counts(answer)) {
+                answer.shards().forEach(shard -> note(inquiry, shard));
+                close(inquiry);
+            } else {
+                failed.run();
+            }
+        });
+    }
+
+    /** A node that is starting answers for no event loop, and may then lack the latest ring for a moment. */
+    private boolean counts(PeerReply.SpansVouched answer) {
+        return !answer.shards().isEmpty() && answer.shards().stream().allMatch(shard -> shard.floor() >= minWatermark);
+    }
+
+    private void note(Inquiry inquiry, PeerReply.EmptySpans shard) {
+        Outsiders.EmptyVote vote = new Outsiders.EmptyVote(shard.moment(), shard.floor());
+        shard.positions().get(0, inquiry.spans.size()).stream()
+                .mapToObj(inquiry.spans::get)
+                .forEach(asked -> result.add(new Span(asked.firstLeaf(), asked.lastLeaf()), inquiry.member, vote));
+    }
+
+    private void close(Inquiry inquiry) {
+        unanswered.remove(inquiry);
+        if (unanswered.isEmpty()) {
+            end(true);
         }
-        for (PeerReply.EmptySpans shard : vouched.shards()) {
-            Testimony nothing = new Testimony(shard.moment(), new BitSet(0), new BitSet(0));
-            PeerReply answer = MemberPoll.vouched(List.of(nothing), shard.floor(), ring);
-            shard.positions().get(0, inquiry.positions.size()).stream()
-                    .forEach(span -> answers.get(inquiry.positions.get(span)).put(member, answer));
+    }
+
+    private void end(boolean complete) {
+        Consumer<Boolean> done = then;
+        then = null;
+        deadline.cancel();
+        if (done != null) {
+            done.accept(complete);
         }
+    }
+
+    private boolean hasEnded() {
+        return then == null;
+    }
+
+    private LifecycleConfig config() {
+        return members.local().lifetimes().config();
     }
 }

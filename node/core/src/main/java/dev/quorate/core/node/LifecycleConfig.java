@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param grace after a bucket's longest life, before nodes forget alone; twice the difference between clocks that is tolerated (rules.md E6)
  * @param unfoldedShares a cluster folds a counter that has more of its shares than this (rules.md N4)
  * @param maxChangeLogBytes of a node's change log; 0 for a twentieth of its storage
- * @param portionKeys a node gathers so many keys before it asks about them, and has at most three such portions in memory
+ * @param chunkKeys a node gathers so many keys before it asks about them, and has at most three such chunks in memory
  */
 public record LifecycleConfig(
         Duration ripening,
@@ -25,7 +25,7 @@ public record LifecycleConfig(
         Duration grace,
         int unfoldedShares,
         long maxChangeLogBytes,
-        int portionKeys) {
+        int chunkKeys) {
     public static final LifecycleConfig DEFAULTS = new LifecycleConfig(
             Duration.ofMinutes(10),
             Duration.ofMinutes(30),
@@ -55,15 +55,15 @@ public record LifecycleConfig(
 
     public LifecycleConfig withUnfoldedShares(int most) {
         return new LifecycleConfig(
-                ripening, takeOver, interval, floorDelay, floorInterval, grace, most, maxChangeLogBytes, portionKeys);
+                ripening, takeOver, interval, floorDelay, floorInterval, grace, most, maxChangeLogBytes, chunkKeys);
     }
 
     public LifecycleConfig withMaxChangeLogBytes(long most) {
         return new LifecycleConfig(
-                ripening, takeOver, interval, floorDelay, floorInterval, grace, unfoldedShares, most, portionKeys);
+                ripening, takeOver, interval, floorDelay, floorInterval, grace, unfoldedShares, most, chunkKeys);
     }
 
-    public LifecycleConfig withPortionKeys(int most) {
+    public LifecycleConfig withChunkKeys(int most) {
         return new LifecycleConfig(
                 ripening,
                 takeOver,
@@ -87,7 +87,7 @@ public record LifecycleConfig(
     }
 
     /** For how long a run gathers keys: six minutes by default. A run that needs all of it works for much longer than it waits for the floor. */
-    public Duration longestWalk() {
+    public Duration maxScan() {
         return floorDelay.multipliedBy(3);
     }
 
@@ -97,6 +97,21 @@ public record LifecycleConfig(
      */
     public Duration longestCollection() {
         return ripening.plus(interval).plus(floorDelay.multipliedBy(7));
+    }
+
+    /** A member that is away for longer is taken not to be restarting, and no run begins until it is back: two minutes by default. */
+    public Duration maxRestart() {
+        return floorDelay;
+    }
+
+    /** For how long a phase of a run waits for absent members: four minutes by default. */
+    public Duration maxWaitForMember() {
+        return floorDelay.multipliedBy(2);
+    }
+
+    /** From an unanswered poll of a member to the next: five seconds by default. */
+    public Duration pollRetry() {
+        return floorDelay.dividedBy(24);
     }
 
     /** Between two looks at the floor, by those who wait for it and by the voter that raises it. */

@@ -25,18 +25,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** One member's part in a collection. It remembers nothing of it: the leader brings back what the second answer needs. Confined to the event loop. */
-final class Vouching {
+/** One member's part in a run: it votes on keys and spans, and purges. It remembers nothing, since the leader brings back what the second vote needs. Confined to the event loop. */
+final class Participant {
     private final LocalReplica local;
     private final NodeContext node;
-    private final Folding folding;
+    private final CounterFolding folding;
     private final RemovalHistory history;
     private final EmptyLeaves emptyLeaves;
     private final Metrics.Counter collected;
     private final Metrics.Counter postponed;
-    private final Metrics.Counter spansVouched;
+    private final Metrics.Counter emptySpans;
 
-    Vouching(LocalReplica local, Folding folding, RemovalHistory history, Metrics.Counter postponed) {
+    Participant(LocalReplica local, CounterFolding folding, RemovalHistory history, Metrics.Counter postponed) {
         this.postponed = postponed;
         this.history = history;
         this.emptyLeaves = local.records().emptyLeaves();
@@ -44,18 +44,18 @@ final class Vouching {
         this.local = local;
         this.node = local.node();
         this.collected = node.metrics().counter("tombstones_collected_total", "Deleted and expired records removed");
-        this.spansVouched = node.metrics()
+        this.emptySpans = node.metrics()
                 .counter("tombstones_spans_vouched_total", "Batches of a collection answered without their keys");
     }
 
     /**
-     * Neither answer waits for the disk. After the first, a crash shows in the boot number and a stop in good order syncs all. Before the second the ring with the floor was synced
+     * Neither vote waits for the disk. After the first, a crash shows in the boot number and a stop in good order syncs all. Before the second the ring with the low watermark was synced
      * after the record, in the same log.
      */
-    void vouch(PeerRequest.Vouch request, Consumer<PeerReply> answer) {
+    void vote(PeerRequest.Vouch request, Consumer<PeerReply> answer) {
         List<KeyHash> hashes = hashes(request.keys());
         Testimony.Moment now = history.now();
-        // Taken before the look-ups: what arrives after them is refused by this floor.
+        // Taken before the look-ups: what arrives after them is refused by this low watermark.
         RingState ring = node.ring().state();
         BitSet holding = new BitSet();
         BitSet objecting = new BitSet();
@@ -79,12 +79,12 @@ final class Vouching {
                         }
                     }
                     answer.accept(
-                            MemberPoll.vouched(List.of(new Testimony(now, holding, objecting)), ring.floor(), ring));
+                            MemberPoll.answerOf(List.of(new Testimony(now, holding, objecting)), ring.floor(), ring));
                 });
     }
 
     /** Answers for those of the spans that belong to this shard. */
-    void vouch(PeerRequest.VouchForSpans request, Consumer<PeerReply> answer) {
+    void vote(PeerRequest.VouchForSpans request, Consumer<PeerReply> answer) {
         List<PeerRequest.SpanAsked> spans = request.spans();
         int[] own = IntStream.range(0, spans.size())
                 .filter(position -> isOwn(spans.get(position)))
@@ -92,10 +92,10 @@ final class Vouching {
         int[] waiting = {own.length + 1};
         Runnable surveyed = () -> {
             if (--waiting[0] == 0) {
-                // All in one task, so the moment and the floor are those of the look.
+                // All in one task, so the moment and the low watermark are those of the check.
                 BitSet positions = new BitSet();
                 Arrays.stream(own).forEach(position -> positions.set(position, hasHeldNothing(spans.get(position))));
-                spansVouched.add(positions.cardinality());
+                emptySpans.add(positions.cardinality());
                 answer.accept(new PeerReply.SpansVouched(List.of(new PeerReply.EmptySpans(
                         history.now(), node.ring().state().floor(), positions))));
             }
@@ -119,14 +119,14 @@ final class Vouching {
                 && (first == null || !history.anyLostSince(first, span.firstLeaf(), span.lastLeaf()));
     }
 
-    private boolean agrees(StoredRecord held, KeyDigest key, boolean secondQuestion) {
+    private boolean agrees(StoredRecord held, KeyDigest key, boolean secondProbe) {
         Tally.Cut cut = key.cut();
         return cut != null
-                ? folding.vouch(key, cut, held, secondQuestion)
+                ? folding.agrees(key, cut, held, secondProbe)
                 : is(held, key)
                         && local.lifetimes().hasEnded(held.object())
                         && !local.lifetimes().isKeptForFeed(held)
-                        && (!secondQuestion || isBelowBase(held));
+                        && (!secondProbe || isBelowBase(held));
     }
 
     /** Whether the versions of a linearizable key go on growing without its record (consensus.md P11). True for other keys. */
@@ -139,31 +139,31 @@ final class Vouching {
     }
 
     /** A record that stays here returns to the others by anti-entropy, and the next run removes it everywhere. */
-    void collect(PeerRequest.Collect request, Consumer<PeerReply> answer) {
+    void purge(PeerRequest.Collect request, Consumer<PeerReply> answer) {
         List<KeyHash> hashes = hashes(request.keys());
         RecordWalk.jointly(
                 local,
                 hashes,
                 (index, lookup) -> {
                     if (lookup instanceof Lookup.Found found) {
-                        collect(request.keys().get(index), found.record());
+                        purge(request.keys().get(index), found.record());
                     }
                 },
                 () -> answer.accept(PeerReply.Pong.INSTANCE));
     }
 
-    private void collect(KeyDigest key, StoredRecord held) {
+    private void purge(KeyDigest key, StoredRecord held) {
         Tally.Cut cut = key.cut();
         if (cut != null) {
             folding.fold(key, cut, held);
         } else if (is(held, key)) {
-            boolean erased = local.erase(key.hash(), held, likelyReminderSeconds(held));
+            boolean erased = local.erase(key.hash(), held, likelyEntrySeconds(held));
             (erased ? collected : postponed).increment();
         }
     }
 
-    /** A value that has expired shows the second of its reminder, which saves a later walk the look-up. A tombstone does not show when it arrived. */
-    private int likelyReminderSeconds(StoredRecord held) {
+    /** A value that has expired shows the second of its entry, which saves a later scan the look-up. A tombstone does not show when it arrived. */
+    private int likelyEntrySeconds(StoredRecord held) {
         return held.object().isDeleted()
                 ? DueTable.NEVER
                 : (int) Math.min(local.lifetimes().keptUntilSeconds(held), DueTable.NEVER);

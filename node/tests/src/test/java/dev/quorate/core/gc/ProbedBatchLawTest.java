@@ -8,6 +8,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.Testimony;
+import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.version.Tally;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -16,12 +17,12 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class VouchedBatchLawTest {
+class ProbedBatchLawTest {
     @Test
     void sortingAndEncodingKeepAllKeysAndAnswers() {
         forEachSeed(200, seed -> {
             Random random = new Random(seed);
-            KeyBatch batch = new KeyBatch(seed % 2 == 0);
+            KeyBatch batch = new KeyBatch(new Span(0, LeafSums.LEAVES - 1), seed % 2 == 0);
             List<KeyDigest> keys = Stream.generate(() -> key(random))
                     .limit(1 + random.nextInt(64))
                     .toList();
@@ -30,13 +31,13 @@ class VouchedBatchLawTest {
                     .limit(1 + random.nextInt(3))
                     .toList();
 
-            VouchedBatch read = VouchedBatch.decode(new VouchedBatch(batch.sorted(), answers).encode());
+            ProbedBatch read = ProbedBatch.decode(new ProbedBatch(batch.sorted(), answers).encode());
 
             assertThat(read.byCluster()).isEqualTo(answers);
             assertThat(read.batch().keys(read.batch().all()))
                     .isSortedAccordingTo(Comparator.comparing(KeyDigest::hash))
                     .containsExactlyInAnyOrderElementsOf(keys);
-            assertThat(read.batch().span(List.of())).isEqualTo(SpanPoll.Question.about(keys, List.of()));
+            assertThat(read.batch().span()).isEqualTo(batch.span());
             assertThat(read.batch().concernsLinks()).isEqualTo(batch.concernsLinks());
             assertThat(read.batch().oldestSeconds()).isEqualTo(batch.oldestSeconds());
         });

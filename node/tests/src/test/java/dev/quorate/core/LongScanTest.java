@@ -18,14 +18,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Keys that cannot be collected pile up beyond what one walk can pass. A walk lasts three seconds here, in which it meets about sixty keys. */
-class LongWalkTest {
+/** Keys that cannot be collected pile up beyond what one scan can pass. A scan lasts three seconds here, in which it meets about sixty keys. */
+class LongScanTest {
     private static final int KEYS = 600;
 
     private LifecycleWorld world;
 
     @Test
-    void afterARestartTheBacklogShowsAndRecentKeysDoNotWaitForTheWalkThroughIt() {
+    void afterARestartTheBacklogShowsAndRecentKeysDoNotWaitForTheScanThroughIt() {
         LifecycleConfig times = times(Duration.ofSeconds(8));
         world = new LifecycleWorld("short", times, LifecycleWorld.bucket("short", 3, 3, 1));
         world.change(edit -> edit.paused(true));
@@ -36,7 +36,7 @@ class LongWalkTest {
         }
         world.cluster.restartWith(times);
         world.put("v", null);
-        slowWalksDown();
+        slowScansDown();
         world.cluster.pass(Duration.ofSeconds(15));
 
         assertThat(status().overdueSeconds()).isGreaterThan(60);
@@ -58,7 +58,7 @@ class LongWalkTest {
                             world.cluster, world.a, world.request(key, null, context, null, Mode.STRICT)));
             world.cluster.pass(Duration.ofMillis(20));
         }
-        slowWalksDown();
+        slowScansDown();
         world.askFirstQuestion();
         world.delete(world.put("v", null));
         for (int run = 0; run < 20 && holds(world.hash()); run++) {
@@ -71,10 +71,10 @@ class LongWalkTest {
     }
 
     @Test
-    void aWalkThatIsTooSlowForOnePortionIsBehind() {
-        LifecycleConfig times = times(Duration.ofHours(1)).withPortionKeys(KEYS);
+    void aScanThatIsTooSlowForOnePortionIsBehind() {
+        LifecycleConfig times = times(Duration.ofHours(1)).withChunkKeys(KEYS);
         world = new LifecycleWorld("default", times);
-        slowWalksDown();
+        slowScansDown();
         for (String key : keysOfTheFirstOwner(world.key().bucketId())) {
             ClientCalls.wrote(world.cluster, world.a, ManualCluster.delete(key));
             world.cluster.pass(Duration.ofMillis(10));
@@ -89,7 +89,7 @@ class LongWalkTest {
     private static LifecycleConfig times(Duration takeOver) {
         Duration second = Duration.ofSeconds(1);
         Duration ripening = Duration.ofSeconds(2);
-        return new LifecycleConfig(ripening, takeOver, second, second, Duration.ofDays(1), ripening).withPortionKeys(2);
+        return new LifecycleConfig(ripening, takeOver, second, second, Duration.ofDays(1), ripening).withChunkKeys(2);
     }
 
     /** They have the owners of the world's key. */
@@ -109,7 +109,7 @@ class LongWalkTest {
     }
 
     /** Each page waits for busy storage. */
-    private void slowWalksDown() {
+    private void slowScansDown() {
         storage().load = 60;
         storage().pagesOf(1);
     }

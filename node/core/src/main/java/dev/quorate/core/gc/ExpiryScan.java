@@ -1,8 +1,8 @@
 package dev.quorate.core.gc;
 
-import dev.quorate.core.gc.WalkHistory.WalkPlan;
-import dev.quorate.core.gc.WalkHistory.WalkResult;
-import dev.quorate.core.gc.WalkHistory.WalkScope;
+import dev.quorate.core.gc.ScanSchedule.ScanPlan;
+import dev.quorate.core.gc.ScanSchedule.ScanResult;
+import dev.quorate.core.gc.ScanSchedule.ScanScope;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -23,48 +23,48 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One walk through the reminders that are due. It drops or moves those that no longer hold, forgets what this node may forget alone, and gathers the
+ * One scan of the expiry entries that are eligible. It drops or moves those that no longer hold, forgets what this node may forget alone, and gathers the
  * ended keys and the counters to fold for which it leads. Confined to the event loop.
  */
-final class DueWalk {
+final class ExpiryScan {
     /** After an outage all owners may lead for all keys. If each took the oldest, they would do the same work. */
     private static final int MAX_KEYS_OF_OTHERS = 150_000;
 
-    /** Leaders collect the oldest keys first. Once so many of theirs are still there, a second look at the younger ones would be in vain too. */
-    private static final int MAX_VAIN_LOOKS = 256;
+    /** Leaders collect the oldest keys first. Once so many of theirs are still there, a second look-up of the younger ones would be in vain too. */
+    private static final int MAX_VAIN_LOOKUPS = 256;
 
     private final LocalReplica local;
     private final NodeContext node;
     private final Lifetimes lifetimes;
-    private final Folding folding;
+    private final CounterFolding folding;
     private final Collector.TransactionSweep transactions;
     private final CollectionPace pace;
-    private final WalkPlan plan;
-    private final HomeKeys home;
-    private final Candidates candidates;
-    private final int portionKeys;
+    private final ScanPlan plan;
+    private final LocalKeys localKeys;
+    private final ChunkBuilder chunk;
+    private final int chunkKeys;
     private final long beganNanos;
     private DueTable.@Nullable Reminder position;
     private boolean complete;
     private boolean unreadable;
     private long lookUps;
-    // Keys that it has gathered, and reminders that it has dropped or moved.
+    // Keys that it has gathered, and entries that it has dropped or moved.
     private long handled;
     private long waitingKeys;
     private int keysOfOthers;
-    private long vainLooks;
-    private boolean askedForFloor;
+    private long vainLookUps;
+    private boolean askedForWatermark;
     private int oldestLeftSeconds = DueTable.NEVER;
     private int oldestOpenSeconds = DueTable.NEVER;
     private int oldestRefusedSeconds = DueTable.NEVER;
     private long bytesForLinks;
 
-    DueWalk(
+    ExpiryScan(
             LocalReplica local,
-            Folding folding,
+            CounterFolding folding,
             Collector.TransactionSweep transactions,
             CollectionPace pace,
-            WalkPlan plan) {
+            ScanPlan plan) {
         this.transactions = transactions;
         this.local = local;
         this.node = local.node();
@@ -72,45 +72,45 @@ final class DueWalk {
         this.folding = folding;
         this.pace = pace;
         this.plan = plan;
-        this.home = new HomeKeys(node.ring().state().buckets());
-        this.candidates = new Candidates(node.table().log2Slots());
-        this.portionKeys = local.range().share(lifetimes.config().portionKeys());
+        this.localKeys = new LocalKeys(node.ring().state().buckets());
+        this.chunk = new ChunkBuilder(node.table().log2Slots());
+        this.chunkKeys = local.range().share(lifetimes.config().chunkKeys());
         this.beganNanos = node.clock().nanos();
         this.position = plan.fromSeconds() == 0 ? null : new DueTable.Reminder(plan.fromSeconds() - 1, KeyHash.HIGHEST);
-        this.complete = plan.fromSeconds() >= plan.ripeSeconds();
+        this.complete = plan.fromSeconds() >= plan.eligibleBeforeSeconds();
     }
 
-    WalkPlan plan() {
+    ScanPlan plan() {
         return plan;
     }
 
-    HomeKeys home() {
-        return home;
+    LocalKeys localKeys() {
+        return localKeys;
     }
 
-    /** Its time ends only once it has passed all reminders of its first second, so that the next walk gets further. */
+    /** Its time ends only once it has passed all entries of its first second, so that the next scan gets further. */
     boolean hasEnded() {
-        return !hasRemindersAhead()
+        return !hasEntriesAhead()
                 || stoppedSeconds() > plan.fromSeconds()
-                        && hasLasted(lifetimes.config().longestWalk());
+                        && hasLasted(lifetimes.config().maxScan());
     }
 
     /** Whether its time has run out on keys that wait for a member or a link. */
     boolean hasPassedOver() {
-        return hasRemindersAhead() && handled < Math.min(waitingKeys, portionKeys);
+        return hasEntriesAhead() && handled < Math.min(waitingKeys, chunkKeys);
     }
 
     /** Whether more work was due than it could do. */
     boolean hasWorkAhead() {
-        return hasRemindersAhead() && !hasPassedOver();
+        return hasEntriesAhead() && !hasPassedOver();
     }
 
-    boolean hasRemindersAhead() {
+    boolean hasEntriesAhead() {
         return !complete && !unreadable;
     }
 
     boolean isLong() {
-        return lookUps >= portionKeys;
+        return lookUps >= chunkKeys;
     }
 
     boolean hasLasted(Duration time) {
@@ -121,21 +121,21 @@ final class DueWalk {
         return Math.max(plan.fromSeconds(), position == null ? 0 : position.seconds());
     }
 
-    WalkResult result() {
+    ScanResult result() {
         int stopped = stoppedSeconds();
-        int reached = complete ? plan.ripeSeconds() : stopped;
+        int reached = complete ? plan.eligibleBeforeSeconds() : stopped;
         int oldest = complete || stopped == 0 ? oldestLeftSeconds : Math.min(oldestLeftSeconds, stopped);
-        if (plan.scope() == WalkScope.NONE) {
-            // No later walk of this scope would go back to the removals that storage has refused.
+        if (plan.scope() == ScanScope.NONE) {
+            // No later scan of this scope would go back to the removals that storage has refused.
             reached = Math.min(reached, oldestRefusedSeconds);
         }
-        return new WalkResult(reached, hasRemindersAhead(), oldest, oldestOpenSeconds, bytesForLinks);
+        return new ScanResult(reached, hasEntriesAhead(), oldest, oldestOpenSeconds, bytesForLinks);
     }
 
-    /** Walks on until it has a portion or {@link #hasEnded}. */
+    /** Goes on until it has a chunk or {@link #hasEnded}. */
     void gather(Consumer<List<KeyBatch>> then) {
-        if (hasEnded() || candidates.size() >= portionKeys) {
-            then.accept(candidates.take());
+        if (hasEnded() || chunk.size() >= chunkKeys) {
+            then.accept(chunk.take());
         } else {
             pace.beforeWriting(() -> readPage(() -> gather(then)));
         }
@@ -144,7 +144,9 @@ final class DueWalk {
     private void readPage(Runnable next) {
         long pageBeganNanos = node.clock().nanos();
         Watched.whenComplete(
-                local.records().due().page(position, plan.ripeSeconds(), portionKeys), node.loop(), (page, failure) -> {
+                local.records().due().page(position, plan.eligibleBeforeSeconds(), chunkKeys),
+                node.loop(),
+                (page, failure) -> {
                     if (page == null) {
                         unreadable = true;
                         next.run();
@@ -159,84 +161,83 @@ final class DueWalk {
     }
 
     private void meetAll(DueTable.DuePage page, Runnable next) {
-        List<DueTable.Reminder> reminders =
-                page.reminders().stream().filter(this::isWorthALook).toList();
+        List<DueTable.Reminder> entries =
+                page.reminders().stream().filter(this::isWorthALookUp).toList();
         position = page.last();
         complete = position == null;
-        lookUps += reminders.size();
+        lookUps += entries.size();
         if (isLong()) {
             pace.hurry();
         }
         RecordWalk.jointly(
                 local,
-                reminders.stream().map(DueTable.Reminder::hash).toList(),
-                (index, lookup) -> meet(reminders.get(index), lookup),
+                entries.stream().map(DueTable.Reminder::hash).toList(),
+                (index, lookup) -> meet(entries.get(index), lookup),
                 next);
     }
 
-    private boolean isWorthALook(DueTable.Reminder reminder) {
-        return plan.scope() != WalkScope.ALL
-                || vainLooks < MAX_VAIN_LOOKS
-                || reminder.seconds() >= plan.knownBeforeSeconds()
-                || leads(reminder);
+    private boolean isWorthALookUp(DueTable.Reminder entry) {
+        return plan.scope() != ScanScope.ALL
+                || vainLookUps < MAX_VAIN_LOOKUPS
+                || entry.seconds() >= plan.seenBeforeSeconds()
+                || leads(entry);
     }
 
-    private void meet(DueTable.Reminder reminder, Lookup lookup) {
+    private void meet(DueTable.Reminder entry, Lookup lookup) {
         if (lookup instanceof Lookup.Damaged) {
-            leaveOpen(reminder);
+            leaveOpen(entry);
             return;
         }
         StoredRecord record = lookup instanceof Lookup.Found found ? found.record() : null;
         if (record != null && lifetimes.isForgettable(record.key(), record.object())) {
-            forget(reminder, record);
-        } else if (record != null && lifetimes.isUnsettled(record) && transactions.sweeps(record, plan.ripeSeconds())) {
-            // Any owner does that, also while a member is down.
-            leaveOpen(reminder);
+            forget(entry, record);
         } else if (record != null
-                && lifetimes.endSeconds(record.object()) < plan.ripeSeconds()
+                && lifetimes.isUnsettled(record)
+                && transactions.sweeps(record, plan.eligibleBeforeSeconds())) {
+            // Any owner does that, also while a member is down.
+            leaveOpen(entry);
+        } else if (record != null
+                && lifetimes.endSeconds(record.object()) < plan.eligibleBeforeSeconds()
                 && !isForgottenLater(record)
                 && !lifetimes.isKeptForFeed(record)) {
-            if (takes(reminder, record)) {
-                add(
-                        reminder,
-                        record,
-                        new KeyDigest(reminder.hash(), local.tree().digest(reminder.hash(), record.object())));
-            } else if (waitsForALink(record) && reminder.seconds() >= plan.knownBeforeSeconds()) {
+            if (takes(entry, record)) {
+                add(entry, record, new KeyDigest(entry.hash(), local.tree().digest(entry.hash(), record.object())));
+            } else if (waitsForALink(record) && entry.seconds() >= plan.seenBeforeSeconds()) {
                 bytesForLinks += record.size();
             }
         } else if (record == null || !folding.isNeeded(record)) {
-            replace(reminder, record);
-        } else if (takes(reminder, record)) {
-            gatherForFolding(reminder, record);
+            replace(entry, record);
+        } else if (takes(entry, record)) {
+            gatherForFolding(entry, record);
         }
     }
 
-    private void forget(DueTable.Reminder reminder, StoredRecord record) {
-        if (local.erase(reminder.hash(), record, reminder.seconds())) {
+    private void forget(DueTable.Reminder entry, StoredRecord record) {
+        if (local.erase(entry.hash(), record, entry.seconds())) {
             handled++;
         } else {
-            leaveOpen(reminder);
-            oldestRefusedSeconds = Math.min(oldestRefusedSeconds, reminder.seconds());
-            oldestLeftSeconds = Math.min(oldestLeftSeconds, reminder.seconds());
+            leaveOpen(entry);
+            oldestRefusedSeconds = Math.min(oldestRefusedSeconds, entry.seconds());
+            oldestLeftSeconds = Math.min(oldestLeftSeconds, entry.seconds());
         }
     }
 
-    private void add(DueTable.Reminder reminder, StoredRecord record, KeyDigest key) {
+    private void add(DueTable.Reminder entry, StoredRecord record, KeyDigest key) {
         handled++;
-        // Storage may refuse the removal, and a tombstone's reminder outlives it.
-        leaveOpen(reminder);
-        candidates.add(key, reminder.seconds(), !home.contains(record));
+        // Storage may refuse the removal, and a tombstone's entry outlives it.
+        leaveOpen(entry);
+        chunk.add(key, entry.seconds(), !localKeys.contains(record));
     }
 
-    private void gatherForFolding(DueTable.Reminder reminder, StoredRecord record) {
-        KeyDigest proposal = folding.propose(reminder.hash(), record);
+    private void gatherForFolding(DueTable.Reminder entry, StoredRecord record) {
+        KeyDigest proposal = folding.propose(entry.hash(), record);
         if (proposal != null) {
-            add(reminder, record, proposal);
+            add(entry, record, proposal);
             return;
         }
-        leaveOpen(reminder);
-        if (!askedForFloor) {
-            askedForFloor = true;
+        leaveOpen(entry);
+        if (!askedForWatermark) {
+            askedForWatermark = true;
             local.whole().report(new MoveReport.FloorWanted(node.asOf()), outcome -> {});
         }
     }
@@ -246,27 +247,27 @@ final class DueWalk {
         return bucket != null && bucket.longestLifeSeconds() != 0;
     }
 
-    /** As urgent as a removal. Otherwise the reminders of removed keys would pile up for as long as clients keep storage busy. */
-    private void replace(DueTable.Reminder reminder, @Nullable StoredRecord record) {
+    /** As urgent as a removal. Otherwise the entries of removed keys would pile up for as long as clients keep storage busy. */
+    private void replace(DueTable.Reminder entry, @Nullable StoredRecord record) {
         if (node.storage().refusal(Storage.WriteKind.CLIENT_DELETE) == null) {
             handled++;
-            local.records().replaceReminder(reminder, record);
+            local.records().replaceReminder(entry, record);
         } else {
-            leaveOpen(reminder);
+            leaveOpen(entry);
         }
     }
 
-    private void leaveOpen(DueTable.Reminder reminder) {
-        oldestOpenSeconds = Math.min(oldestOpenSeconds, reminder.seconds());
+    private void leaveOpen(DueTable.Reminder entry) {
+        oldestOpenSeconds = Math.min(oldestOpenSeconds, entry.seconds());
     }
 
     private boolean waitsForALink(StoredRecord record) {
-        return plan.scope() == WalkScope.HOME && !home.contains(record);
+        return plan.scope() == ScanScope.LOCAL && !localKeys.contains(record);
     }
 
     /** Whether this node is the key's first owner with a disk. */
-    private boolean leads(DueTable.Reminder reminder) {
-        for (NodeId owner : node.table().owners(local.ownership().slot(reminder.hash()))) {
+    private boolean leads(DueTable.Reminder entry) {
+        for (NodeId owner : node.table().owners(local.ownership().slot(entry.hash()))) {
             if (!node.ring().state().isVacant(owner)) {
                 return owner.equals(node.self());
             }
@@ -274,25 +275,26 @@ final class DueWalk {
         return false;
     }
 
-    /** Whether this walk gathers the key. If it should but cannot, it notes how long the key has waited. */
-    private boolean takes(DueTable.Reminder reminder, StoredRecord record) {
-        boolean possible = plan.scope() != WalkScope.NONE && !waitsForALink(record);
-        boolean own = leads(reminder);
+    /** Whether this scan gathers the key. If it should but cannot, it notes how long the key has waited. */
+    private boolean takes(DueTable.Reminder entry, StoredRecord record) {
+        boolean possible = plan.scope() != ScanScope.NONE && !waitsForALink(record);
+        boolean own = leads(entry);
         if (own
-                || reminder.seconds()
-                        < plan.ripeSeconds() - lifetimes.config().takeOver().toSeconds()) {
+                || entry.seconds()
+                        < plan.eligibleBeforeSeconds()
+                                - lifetimes.config().takeOver().toSeconds()) {
             if (possible && (own || keysOfOthers < local.range().share(MAX_KEYS_OF_OTHERS))) {
                 keysOfOthers += own ? 0 : 1;
                 return true;
             }
-            oldestLeftSeconds = Math.min(oldestLeftSeconds, reminder.seconds());
+            oldestLeftSeconds = Math.min(oldestLeftSeconds, entry.seconds());
         }
         if (possible) {
-            leaveOpen(reminder);
+            leaveOpen(entry);
         } else {
             waitingKeys++;
         }
-        vainLooks++;
+        vainLookUps++;
         return false;
     }
 }

@@ -11,25 +11,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The portions of a run between its two questions. The first ones stay in memory and the others go to the disk, so memory does not grow with the rate at
+ * The chunks of a run between its two probes. The first ones stay in memory and the others go to the disk, so memory does not grow with the rate at
  * which keys end. Confined to the event loop.
  */
-final class VouchedPortions {
+final class ProbedChunks {
     /** A third one is in memory while it is gathered, and stays there if the disk does not take it. */
     private static final int IN_MEMORY = 2;
 
-    /** Learns of keys that wait for the next run. */
-    interface Postponement {
-        void postpone(int keys, int oldestSeconds);
-    }
-
     private record Summary(int keys, int oldestSeconds) {
-        static Summary of(List<VouchedBatch> portion) {
+        static Summary of(List<ProbedBatch> chunk) {
             return new Summary(
-                    portion.stream()
+                    chunk.stream()
                             .mapToInt(each -> each.positions().cardinality())
                             .sum(),
-                    portion.stream()
+                    chunk.stream()
                             .mapToInt(each -> each.batch().oldestSeconds())
                             .min()
                             .orElse(DueTable.NEVER));
@@ -39,54 +34,54 @@ final class VouchedPortions {
     private final NodeContext node;
     private final Scratch scratch;
     private final CollectionCounters counters;
-    private final Postponement left;
-    private final ArrayDeque<List<VouchedBatch>> inMemory = new ArrayDeque<>();
+    private final RunProgress progress;
+    private final ArrayDeque<List<ProbedBatch>> inMemory = new ArrayDeque<>();
     private final ArrayDeque<Summary> onDisk = new ArrayDeque<>();
 
-    VouchedPortions(NodeContext node, CollectionCounters counters, Postponement left) {
+    ProbedChunks(NodeContext node, CollectionCounters counters, RunProgress progress) {
         this.node = node;
         this.scratch = node.storage().newScratch();
         this.counters = counters;
-        this.left = left;
+        this.progress = progress;
     }
 
     boolean isEmpty() {
         return inMemory.isEmpty() && onDisk.isEmpty();
     }
 
-    boolean hasRoom() {
+    boolean hasSpace() {
         return inMemory.size() <= IN_MEMORY;
     }
 
-    void add(List<VouchedBatch> portion, Runnable then) {
-        if (portion.isEmpty()) {
+    void add(List<ProbedBatch> chunk, Runnable then) {
+        if (chunk.isEmpty()) {
             then.run();
         } else if (inMemory.size() < IN_MEMORY
                 || node.storage().refusal(Storage.WriteKind.BACKGROUND) == Storage.Pressure.STORAGE_FULL) {
-            inMemory.add(portion);
+            inMemory.add(chunk);
             then.run();
         } else {
-            write(portion, then);
+            write(chunk, then);
         }
     }
 
-    private void write(List<VouchedBatch> portion, Runnable then) {
-        List<Bytes> entry = portion.stream().map(VouchedBatch::encode).toList();
+    private void write(List<ProbedBatch> chunk, Runnable then) {
+        List<Bytes> entry = chunk.stream().map(ProbedBatch::encode).toList();
         Watched.whenComplete(scratch.append(entry), node.loop(), (written, failure) -> {
             if (Boolean.TRUE.equals(written)) {
                 counters.scratchBytes()
                         .add(entry.stream().mapToLong(Bytes::length).sum());
-                onDisk.add(Summary.of(portion));
+                onDisk.add(Summary.of(chunk));
             } else {
                 counters.scratchFailures().increment();
-                inMemory.add(portion);
+                inMemory.add(chunk);
             }
             then.run();
         });
     }
 
-    /** Removes a portion. If it cannot be read, its keys are postponed, and {@code then} receives no batches. */
-    void take(Consumer<List<VouchedBatch>> then) {
+    /** Removes a chunk. If it cannot be read, its keys are postponed, and {@code then} receives no batches. */
+    void take(Consumer<List<ProbedBatch>> then) {
         if (!inMemory.isEmpty()) {
             then.accept(inMemory.remove());
             return;
@@ -98,7 +93,7 @@ final class VouchedPortions {
                 then.accept(List.of());
             } else {
                 onDisk.remove();
-                then.accept(entry.stream().map(VouchedBatch::decode).toList());
+                then.accept(entry.stream().map(ProbedBatch::decode).toList());
             }
         });
     }
@@ -110,13 +105,13 @@ final class VouchedPortions {
     }
 
     private void postponeAll() {
-        inMemory.forEach(portion -> postpone(Summary.of(portion)));
+        inMemory.forEach(chunk -> postpone(Summary.of(chunk)));
         inMemory.clear();
         onDisk.forEach(this::postpone);
         onDisk.clear();
     }
 
-    private void postpone(Summary portion) {
-        left.postpone(portion.keys, portion.oldestSeconds);
+    private void postpone(Summary chunk) {
+        progress.postpone(chunk.keys, chunk.oldestSeconds);
     }
 }

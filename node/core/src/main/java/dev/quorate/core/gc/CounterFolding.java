@@ -15,14 +15,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The steps by which a collection folds the old shares of a counter, where it would remove an ended key (rules.md N4). Confined to the event loop. */
-final class Folding {
+final class CounterFolding {
     private final LocalReplica local;
     private final NodeContext node;
     private final CounterRules rules;
     private final int ownCluster;
     private final Metrics.Counter folded;
 
-    Folding(LocalReplica local, int ownCluster) {
+    CounterFolding(LocalReplica local, int ownCluster) {
         this.local = local;
         this.node = local.node();
         this.rules = local.versions().counters();
@@ -36,7 +36,7 @@ final class Folding {
         return local.lifetimes().wantedCut(record) != 0;
     }
 
-    /** What a leader asks about a counter that needs folding; null if the floor has to rise first. */
+    /** What a leader asks about a counter that needs folding; null if the low watermark has to rise first. */
     @Nullable
     KeyDigest propose(KeyHash hash, StoredRecord record) {
         long wanted = local.lifetimes().wantedCut(record);
@@ -50,7 +50,7 @@ final class Folding {
     }
 
     /** Whether this member agrees. Closing its shares need not wait for the disk, since a restart closes them too. */
-    boolean vouch(KeyDigest key, Tally.Cut cut, StoredRecord held, boolean secondQuestion) {
+    boolean agrees(KeyDigest key, Tally.Cut cut, StoredRecord held, boolean secondProbe) {
         CounterState state = held.object().counter();
         if (state == null || digest(key.hash(), state, cut) != key.digest()) {
             return false;
@@ -59,9 +59,9 @@ final class Folding {
                 local.keyspace().shareGroupOf(held.key(), ownCluster),
                 node.self().number(),
                 held.own() == null ? 0 : held.own().boot());
-        // Continued after the fold, an open share below the cut would count twice. So the second answer closes it.
+        // Continued after the fold, an open share below the cut would count twice. So the second vote closes it.
         return rules.openShares(state, held.own(), self).stream().noneMatch(cut::covers)
-                || !secondQuestion
+                || !secondProbe
                 || replace(key.hash(), held, new StoredRecord(held.key(), held.object(), null, held.hints()));
     }
 

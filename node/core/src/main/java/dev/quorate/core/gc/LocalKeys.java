@@ -8,16 +8,16 @@ import dev.quorate.core.version.StoredRecord;
  * The keys that no link has ever carried, whose collection asks no other cluster. They are the linearizable keys (consensus.md P12), and those of buckets that
  * have always been local (rules.md G16).
  *
- * @param buckets when the walk began
+ * @param buckets when the scan began
  */
-record HomeKeys(BucketCatalog buckets) {
+record LocalKeys(BucketCatalog buckets) {
     boolean contains(StoredRecord record) {
         return Ballots.areIn(record.object())
                 || buckets.alwaysLocal().contains(record.key().bucketId());
     }
 
     /** Whether none of those buckets has been opened to links since (rules.md G17). A dropped one may have been, but takes no value back. */
-    boolean areStillAtHome(BucketCatalog now) {
+    boolean areStillLocal(BucketCatalog now) {
         return buckets.alwaysLocal().stream().allMatch(id -> now.alwaysLocal().contains(id) || now.isDropped(id));
     }
 }
