@@ -127,6 +127,25 @@ class AbsentMembersTest {
     }
 
     @Test
+    void aRunOfManyChunksPollsEachMemberTwice() {
+        cluster.restartWith(LifecycleWorld.QUICK.withChunkKeys(2));
+        String[] keys = keysOfLeader(owners -> true).limit(20).toArray(String[]::new);
+        delete(keys);
+        List<NodeId> polled = new ArrayList<>();
+        cluster.lose(message -> {
+            if (message.isRequest() && message.request() instanceof PeerRequest.VouchForSpans) {
+                polled.add(message.to());
+            }
+            return false;
+        });
+        cluster.pass(Duration.ofSeconds(6));
+        raiseFloor();
+
+        assertThat(keys).allSatisfy(key -> assertThat(copiesOf(key)).isZero());
+        assertThat(polled).hasSize(2 * (MEMBERS - 1));
+    }
+
+    @Test
     void aRunSurvivesASplitOfTheSlots() {
         String[] keys = keysOfLeader(owners -> true).limit(20).toArray(String[]::new);
         delete(keys);

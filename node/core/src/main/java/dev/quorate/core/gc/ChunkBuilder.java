@@ -16,7 +16,6 @@ final class ChunkBuilder {
     private final int log2Slots;
     private int size;
 
-    /** @param log2Slots fixed for the run, so that its spans stay the same if the slots are split */
     ChunkBuilder(int log2Slots) {
         this.log2Slots = log2Slots;
     }

@@ -19,7 +19,7 @@ final class CollectionRun {
     enum RunPhase {
         /** A chunk of eligible keys. */
         SCAN,
-        /** The members that own none of a span that is new in this chunk. */
+        /** The members that own none of a span, unless they have answered for an earlier chunk. */
         POLL_OUTSIDERS,
         /** The first votes of the holders. */
         PROBE,
@@ -89,6 +89,10 @@ final class CollectionRun {
         }
         enter(RunPhase.POLL_OUTSIDERS);
         SortedSet<Span> spans = chunk.stream().map(KeyBatch::span).collect(Collectors.toCollection(TreeSet::new));
+        if (polled.spans().isEmpty() && !scan.hasEnded()) {
+            // More chunks follow. With a poll of its own, each would wait for a member that is restarting.
+            spans.addAll(scan.ownedSpans());
+        }
         spans.removeIf(polled.spans()::contains);
         SpanPoll.ofNonOwners(context.members(), spans, List.of(), polled)
                 .askUntilAnswered(context.counters(), complete -> probe(chunk));
@@ -138,7 +142,7 @@ final class CollectionRun {
 
     private void confirmOutsiders() {
         enter(RunPhase.CONFIRM_OUTSIDERS);
-        SpanPoll.toConfirm(context.members(), polled, watermarks.ownRingToPass(), confirmed)
+        SpanPoll.toConfirm(context.members(), firstProbe.spans(), polled, watermarks.ownRingToPass(), confirmed)
                 .askUntilAnswered(context.counters(), this::confirmAndPurge);
     }
 

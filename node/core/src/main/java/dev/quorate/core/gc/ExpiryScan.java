@@ -41,6 +41,8 @@ final class ExpiryScan {
     private final CollectionPace pace;
     private final ScanPlan plan;
     private final LocalKeys localKeys;
+    // Fixed for the run, so that its spans stay the same if the slots are split.
+    private final int log2Slots;
     private final ChunkBuilder chunk;
     private final int chunkKeys;
     private final long beganNanos;
@@ -73,7 +75,8 @@ final class ExpiryScan {
         this.pace = pace;
         this.plan = plan;
         this.localKeys = new LocalKeys(node.ring().state().buckets());
-        this.chunk = new ChunkBuilder(node.table().log2Slots());
+        this.log2Slots = node.table().log2Slots();
+        this.chunk = new ChunkBuilder(log2Slots);
         this.chunkKeys = local.range().share(lifetimes.config().chunkKeys());
         this.beganNanos = node.clock().nanos();
         this.position = plan.fromSeconds() == 0 ? null : new DueTable.Reminder(plan.fromSeconds() - 1, KeyHash.HIGHEST);
@@ -86,6 +89,13 @@ final class ExpiryScan {
 
     LocalKeys localKeys() {
         return localKeys;
+    }
+
+    /** The spans in which it may find keys, apart from those of hints and of slots that have moved. */
+    List<Span> ownedSpans() {
+        return Span.allOf(local.range(), log2Slots)
+                .filter(span -> node.table().owns(node.self(), local.ownership().slot(span.firstHash())))
+                .toList();
     }
 
     /** Its time ends only once it has passed all entries of its first second, so that the next scan gets further. */

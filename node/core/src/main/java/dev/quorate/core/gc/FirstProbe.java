@@ -2,6 +2,8 @@ package dev.quorate.core.gc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Asks the holders and the linked clusters what they have of each key. A batch that misses an answer waits for the next run. Confined to the event loop. */
@@ -10,6 +12,7 @@ final class FirstProbe implements BatchWindow.BatchStep<KeyBatch> {
     private final InvolvedClusters clusters;
     private final Outsiders outsiders;
     private final RunProgress progress;
+    private final SortedSet<Span> spans = new TreeSet<>();
     private List<ProbedBatch> agreed = new ArrayList<>();
     private boolean hasLinkedBatches;
     private boolean hasLocalBatches;
@@ -42,12 +45,17 @@ final class FirstProbe implements BatchWindow.BatchStep<KeyBatch> {
         return blocked;
     }
 
-    /** Whether a batch that needs the linked clusters waits for its second probe. */
+    /** Those of the batches that wait for their second probe. */
+    SortedSet<Span> spans() {
+        return spans;
+    }
+
+    /** Whether one of those batches needs the linked clusters. */
     boolean hasLinkedBatches() {
         return hasLinkedBatches;
     }
 
-    /** Whether one that does not need them waits. */
+    /** Whether one of them does not. */
     boolean hasLocalBatches() {
         return hasLocalBatches;
     }
@@ -75,6 +83,7 @@ final class FirstProbe implements BatchWindow.BatchStep<KeyBatch> {
             progress.postpone(batch.size() - keys, batch.oldestSeconds());
             if (keys > 0) {
                 agreed.add(probed);
+                spans.add(batch.span());
                 hasLinkedBatches |= clusters.needsLinks(batch);
                 hasLocalBatches |= !clusters.needsLinks(batch);
             }

@@ -1,6 +1,5 @@
 package dev.quorate.core.gc;
 
-import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
@@ -10,7 +9,6 @@ import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.DeadlineWheel;
-import dev.quorate.core.storage.LeafSums;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,8 +66,7 @@ final class SpanPoll {
         since.forEach(moment -> moments.put(moment.node(), moment));
         for (Span span : spans) {
             result.open(span);
-            int slot = KeyHash.firstOf(span.firstLeaf(), LeafSums.DEPTH)
-                    .slot(ring.table().log2Slots());
+            int slot = span.firstHash().slot(ring.table().log2Slots());
             for (NodeId member : polled) {
                 if (!ring.table().owns(member, slot)) {
                     poll.add(member, span, moments.get(member));
@@ -80,9 +77,10 @@ final class SpanPoll {
     }
 
     /** Asks the outsiders of a first poll whether they have held nothing since. An answer counts only with a low watermark above that ring (rules.md G7). */
-    static SpanPoll toConfirm(MemberPoll members, Outsiders first, long ringToPass, Outsiders result) {
+    static SpanPoll toConfirm(
+            MemberPoll members, Collection<Span> spans, Outsiders first, long ringToPass, Outsiders result) {
         SpanPoll poll = new SpanPoll(members, result, ringToPass + 1);
-        for (Span span : first.spans()) {
+        for (Span span : spans) {
             result.open(span);
             // Each span has its own moment, since each event loop of a member counts its own removals (rules.md G18).
             first.of(span).forEach((member, vote) -> poll.add(member, span, vote.moment()));

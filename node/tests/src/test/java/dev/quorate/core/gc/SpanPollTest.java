@@ -100,7 +100,7 @@ class SpanPollTest {
             requests.add((PeerRequest.VouchForSpans) request);
             open.add(answer);
         });
-        SpanPoll.toConfirm(members, first, RING_TO_PASS, confirmed)
+        SpanPoll.toConfirm(members, first.spans(), first, RING_TO_PASS, confirmed)
                 .askUntilAnswered(CollectionCounters.of(new SimMetrics()), ends::add);
     }
 
