@@ -14,6 +14,7 @@ import dev.quorate.simulation.plan.PausePlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.RegisterPlans;
+import dev.quorate.simulation.plan.RestartPlans;
 import dev.quorate.simulation.plan.SlowLinePlans;
 import dev.quorate.simulation.plan.SnapshotPlans;
 import dev.quorate.simulation.plan.TransactionPlans;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Command;
             GossipCommand.class,
             SimCommand.OfLinks.class,
             SimCommand.OfLifecycle.class,
+            SimCommand.OfRestarts.class,
             SimCommand.OfGrowth.class,
             SimCommand.OfTypes.class,
             SimCommand.OfChanges.class,
@@ -447,6 +449,30 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return LifecyclePlans.plan(seed, mostLoops);
+        }
+    }
+
+    @Command(
+            name = "restarts",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Run eight to twelve nodes of which one is always restarting, and check the collection of deleted keys.")
+    static final class OfRestarts extends SweepCommand {
+        OfRestarts() {
+            super(
+                    "sim restarts",
+                    List.of("hints_delivered_total", "sim_", "tombstones_", "transfers_handed_over_total"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return RestartPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return RestartPlans.plan(seed, mostLoops);
         }
     }
 }

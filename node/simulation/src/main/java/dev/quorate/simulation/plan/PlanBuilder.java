@@ -18,6 +18,7 @@ import dev.quorate.simulation.world.Tuning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.DoubleUnaryOperator;
 
 /** Draws the parts of a plan with any number of small clusters. Their quorums are majorities, and no fault loses an acknowledged write. */
 final class PlanBuilder {
@@ -133,6 +134,11 @@ final class PlanBuilder {
     }
 
     void addFault(int number, Fault.Kind kind, long atNanos, long durationNanos) {
+        addFault(number, kind, atNanos, durationNanos, drawn -> drawn);
+    }
+
+    /** @param intensity maps a random number between 0 and 1 to that of the fault */
+    void addFault(int number, Fault.Kind kind, long atNanos, long durationNanos, DoubleUnaryOperator intensity) {
         ClusterSpec cluster = clusters.get(number - 1);
         List<Fault> faults = new ArrayList<>(cluster.faults());
         int other = kind == Fault.Kind.LINE_CUT ? anotherCluster(number) : machineOf(cluster);
@@ -144,7 +150,7 @@ final class PlanBuilder {
                 machineOf(cluster),
                 other,
                 0,
-                random.nextDouble(),
+                intensity.applyAsDouble(random.nextDouble()),
                 random.nextInt(1 << 30)));
         clusters.set(number - 1, cluster.withFaults(faults));
     }

@@ -142,6 +142,8 @@ public record Fault(
         /** If the cluster removes the machine's node, it returns under a new id. The machine {@code other} stands for it then, and is off before. */
         RETURN,
         /** One machine after the other is drained or dies, and its disk is destroyed when the nodes allow that. The intensity is the share of deaths. */
-        POOL_UPGRADE
+        POOL_UPGRADE,
+        /** One machine after the other stops in good order, each just before the last one starts again. The intensity is the seconds that each is away. */
+        ROLLING_RESTART
     }
 }

@@ -204,6 +204,7 @@ final class Faults {
             case CRASH_LOOP -> absences.crashAgainAndAgain(machine, fault);
             case WRONG_MOUNTS -> new WrongMounts(world, calendar, room, ring, absences, fault).begin(machine);
             case POOL_UPGRADE -> new PoolUpgrade(world, calendar, room, ring, absences, metrics, fault).drain(machine);
+            case ROLLING_RESTART -> restartInTurn(machine, fault, world.now() + fault.durationNanos());
             case CROWDED_DISKS -> {
                 room.crowdDisks(true);
                 calendar.later(fault, () -> room.crowdDisks(false));
@@ -271,6 +272,10 @@ final class Faults {
         if (fault.durationNanos() >= LONG_NANOS) {
             situations.happened(Situation.AWAY_FOR_A_MINUTE);
         }
+        startLater(machine, fault, nextBoot);
+    }
+
+    private void startLater(SimMachine machine, Fault fault, long nextBoot) {
         calendar.later(fault, () -> {
             if (machine.process() == null && !machine.isLost() && !absences.awaitsAdmission(machine)) {
                 room.start(machine, nextBoot);
@@ -290,6 +295,25 @@ final class Faults {
                 crash(victim.machine, fault, 1, victim.machine.freshBoot());
             }
         });
+    }
+
+    private void restartInTurn(SimMachine machine, Fault fault, long endsAtNanos) {
+        if (world.now() >= endsAtNanos) {
+            return;
+        }
+        SimMachine next = room.machine(1 + machine.number() % setup.nodes());
+        long awayNanos = (long) (fault.intensity() * 1e9);
+        SimProcess process = machine.process();
+        // A machine that is down already takes its turn too. One that is no member has none.
+        boolean isMember = ring.isActive(machine.number());
+        calendar.after(isMember ? awayNanos : 1, () -> restartInTurn(next, fault, endsAtNanos));
+        if (isMember && process != null) {
+            metrics.met("rolling_restarts");
+            stopInGoodOrder(process);
+            // It closes its connections, so its peers notice at once.
+            room.end(machine, 1, false);
+            startLater(machine, fault.lasting(awayNanos), machine.freshBoot());
+        }
     }
 
     private void stopInGoodOrder(SimProcess process) {

@@ -109,7 +109,8 @@ public final class NodeSettings {
                 10 * 1024,
                 setup.maxSiblings(),
                 answerBytes(setup.random("answers", 0)));
-        this.membership = hasty(setup.random("membership", 0));
+        this.membership =
+                restartsInTurn() || setup.random("membership", 0).chance(HASTY) ? hasty() : MembershipConfig.DEFAULTS;
         this.antiEntropy = exchanges(deployment.collects()
                 || spec.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
         this.transfer = Objects.requireNonNullElseGet(spec.tuning().transfer(), this::handOvers);
@@ -202,13 +203,10 @@ public final class NodeSettings {
     }
 
     /**
-     * Mostly as in production, where a run is too short for a DOWN verdict. In some runs failure detection is eight
-     * times as fast, so that there are verdicts, wrong ones, and refuted ones.
+     * With the settings of production, a run is too short for a DOWN verdict. So in some runs failure detection is eight
+     * times as fast, and there are verdicts, wrong ones, and refuted ones.
      */
-    private static MembershipConfig hasty(SimRandom random) {
-        if (!random.chance(HASTY)) {
-            return MembershipConfig.DEFAULTS;
-        }
+    private static MembershipConfig hasty() {
         return new MembershipConfig(
                 Duration.ofMillis(125),
                 2,
@@ -241,17 +239,22 @@ public final class NodeSettings {
                 Duration.ofMillis(random.betweenByMagnitude(1_000, 100_000)));
     }
 
+    /** Then gossip and each restart must take less time than the delay of the floor, as they do in production. */
+    private boolean restartsInTurn() {
+        return spec.has(Fault.Kind.ROLLING_RESTART);
+    }
+
     /** Collection takes seconds instead of minutes, and folds counters with few shares. */
     private LifecycleConfig quickCollection(SimRandom random) {
         return new LifecycleConfig(
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(3),
                         Duration.ofMillis(random.between(100, 500)),
-                        Duration.ofMillis(random.between(300, 1000)),
+                        Duration.ofMillis(restartsInTurn() ? 1000 : random.between(300, 1000)),
                         spec.tuning().floorInterval(),
                         Duration.ofSeconds(2))
                 .withUnfoldedShares(random.nextInt(4))
-                .withPortionKeys(setup.random("portions", 0).pick(List.of(2, 8, 1024)))
+                .withChunkKeys(setup.random("portions", 0).pick(List.of(2, 8, 1024)))
                 .withMaxChangeLogBytes(spec.tuning().maxChangeLogBytes());
     }
 
