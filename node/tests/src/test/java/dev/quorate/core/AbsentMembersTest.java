@@ -13,6 +13,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.storage.Table;
+import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +144,35 @@ class AbsentMembersTest {
 
         assertThat(keys).allSatisfy(key -> assertThat(copiesOf(key)).isZero());
         assertThat(polled).hasSize(2 * (MEMBERS - 1));
+    }
+
+    @Test
+    void theWaitForAnOutsiderDoesNotUseUpTheTimeOfAScan() {
+        cluster.restartWith(LifecycleWorld.QUICK.withChunkKeys(2));
+        String[] keys = keysOfLeader(owners -> true).limit(20).toArray(String[]::new);
+        TestStorage storage = cluster.node(LEADER).storage;
+        cluster.commit(edit -> edit.paused(true));
+        cluster.allAdoptTheRing();
+        for (String key : keys) {
+            delete(key);
+            cluster.pass(Duration.ofMillis(300));
+        }
+        // The first chunk takes half of the scan's 24 seconds, and the poll the other half.
+        cluster.pass(Duration.ofSeconds(4));
+        cluster.commit(edit -> edit.paused(false));
+        cluster.allAdoptTheRing();
+        storage.holdReads();
+        cluster.hold(message -> message.request() instanceof PeerRequest.VouchForSpans);
+        cluster.pass(Duration.ofSeconds(13));
+        storage.releaseReads();
+        cluster.pass(Duration.ofSeconds(13));
+        cluster.releaseAll();
+        cluster.pass(Duration.ofSeconds(1));
+
+        assertThat(cluster.node(LEADER).core().shard().collector().status().behind())
+                .isFalse();
+        raiseFloor();
+        assertThat(keys).allSatisfy(key -> assertThat(copiesOf(key)).isZero());
     }
 
     @Test

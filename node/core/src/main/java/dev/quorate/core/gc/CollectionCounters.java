@@ -14,7 +14,7 @@ record CollectionCounters(
                 metrics.counter("tombstones_postponed_total", "Keys that a collection left for the next one"),
                 metrics.counter(
                         "tombstones_questions_repeated_total",
-                        "Questions of collections repeated because a member was away"),
+                        "Polls of a member and rounds of probes that collections repeated because a member was away"),
                 metrics.counter(
                         "tombstones_polls_expired_total",
                         "Polls of collections that a member did not answer within four minutes"),

@@ -89,13 +89,21 @@ final class CollectionRun {
         }
         enter(RunPhase.POLL_OUTSIDERS);
         SortedSet<Span> spans = chunk.stream().map(KeyBatch::span).collect(Collectors.toCollection(TreeSet::new));
-        if (polled.spans().isEmpty() && !scan.hasEnded()) {
+        boolean isFirst = polled.spans().isEmpty();
+        if (isFirst && !scan.hasEnded()) {
             // More chunks follow. With a poll of its own, each would wait for a member that is restarting.
             spans.addAll(scan.ownedSpans());
         }
         spans.removeIf(polled.spans()::contains);
+        long beganNanos = context.node().clock().nanos();
         SpanPoll.ofNonOwners(context.members(), spans, List.of(), polled)
-                .askUntilAnswered(context.counters(), complete -> probe(chunk));
+                .askUntilAnswered(context.counters(), complete -> {
+                    if (isFirst) {
+                        // Otherwise a restart of another node would make this one seem to be behind.
+                        scan.disregardTimeSince(beganNanos);
+                    }
+                    probe(chunk);
+                });
     }
 
     private void probe(List<KeyBatch> chunk) {

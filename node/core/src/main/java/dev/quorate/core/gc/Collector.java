@@ -197,7 +197,7 @@ public final class Collector {
             behind = scan.hasWorkAhead() && (pace.isBehind() || !blocked);
             if (behind) {
                 pace.follow(Volume.BEHIND);
-                schedule.postponed(scan.result().oldestLeftSeconds());
+                schedule.noteOverdue(scan.result().oldestLeftSeconds());
             }
             // Keys that become eligible in a pause make the next run longer, so each would wait for several such
             // pauses.
@@ -213,8 +213,8 @@ public final class Collector {
             }
             pace.follow(behind ? Volume.BEHIND : scan.isLong() ? Volume.HIGH : Volume.LOW);
             noteObstacles(scope, clusters);
-            schedule.postponed(progress.oldestLeftSeconds());
-            schedule.left(scope, progress.oldestLeftSeconds(), progress.wasInterrupted());
+            schedule.noteOverdue(progress.oldestLeftSeconds());
+            schedule.rewindFor(scope, progress.oldestLeftSeconds(), progress.wasInterrupted());
             if (progress.hasCollectedMost()) {
                 schedule.collected(scope);
             }

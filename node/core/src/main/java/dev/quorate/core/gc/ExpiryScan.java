@@ -45,7 +45,7 @@ final class ExpiryScan {
     private final int log2Slots;
     private final ChunkBuilder chunk;
     private final int chunkKeys;
-    private final long beganNanos;
+    private long beganNanos;
     private DueTable.@Nullable Reminder position;
     private boolean complete;
     private boolean unreadable;
@@ -56,6 +56,9 @@ final class ExpiryScan {
     private int keysOfOthers;
     private long vainLookUps;
     private boolean askedForWatermark;
+    // The oldest entries of keys that it should have gathered and could not, of those that a later scan must meet
+    // again,
+    // and of the removals that storage has refused.
     private int oldestLeftSeconds = DueTable.NEVER;
     private int oldestOpenSeconds = DueTable.NEVER;
     private int oldestRefusedSeconds = DueTable.NEVER;
@@ -125,6 +128,10 @@ final class ExpiryScan {
 
     boolean hasLasted(Duration time) {
         return node.clock().nanos() - beganNanos >= time.toNanos();
+    }
+
+    void disregardTimeSince(long nanos) {
+        beganNanos += node.clock().nanos() - nanos;
     }
 
     private int stoppedSeconds() {

@@ -127,7 +127,8 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
                 local.node().ask(member, own, request.apply(member), timeout, note);
             } else {
                 Testimony nothing = new Testimony(empty.moment(), new BitSet(0), new BitSet(0));
-                note.accept(answerOf(List.of(nothing), empty.watermark(), ring));
+                // What the ring says counts only in the answer for the whole cluster.
+                note.accept(new PeerReply.Vouched(List.of(nothing), empty.watermark(), 0, List.of()));
             }
         }
     }

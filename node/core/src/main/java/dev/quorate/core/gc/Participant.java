@@ -45,7 +45,9 @@ final class Participant {
         this.node = local.node();
         this.collected = node.metrics().counter("tombstones_collected_total", "Deleted and expired records removed");
         this.emptySpans = node.metrics()
-                .counter("tombstones_spans_vouched_total", "Batches of a collection answered without their keys");
+                .counter(
+                        "tombstones_spans_vouched_total",
+                        "Spans in which this node told a collection that it holds nothing");
     }
 
     /**

@@ -132,13 +132,13 @@ final class ScanSchedule {
         }
     }
 
-    /** The run of the latest scan has left keys, of which the oldest ended then. */
-    void postponed(int oldestSeconds) {
+    /** For the status: the latest scan or its run has left keys, of which the oldest ended then. */
+    void noteOverdue(int oldestSeconds) {
         oldestLeftSeconds = Math.min(oldestLeftSeconds, oldestSeconds);
     }
 
     /** A run has left keys from this second on. They wait until a scan goes back, unless only an answer was missing. */
-    void left(ScanScope scope, int seconds, boolean interrupted) {
+    void rewindFor(ScanScope scope, int seconds, boolean interrupted) {
         if (interrupted) {
             (scope == ScanScope.LOCAL ? localKeys : allKeys).rewindTo(seconds);
         } else if (scope == ScanScope.LOCAL) {

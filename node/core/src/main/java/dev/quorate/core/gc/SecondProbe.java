@@ -24,7 +24,6 @@ final class SecondProbe implements BatchWindow.BatchStep<ProbedBatch> {
     // Less than two chunks, since no further chunk is taken once it has the keys of one.
     private final List<ProbedBatch> deferred = new ArrayList<>();
     private long retriesLeft;
-    private boolean hasGivenUp;
 
     /** @param outsiders those that have confirmed their first votes */
     SecondProbe(
@@ -59,7 +58,6 @@ final class SecondProbe implements BatchWindow.BatchStep<ProbedBatch> {
             context.counters().repeated().increment();
             context.node().timers().after(context.config().floorTick(), () -> probe(takeDeferred(), goOn));
         } else {
-            hasGivenUp = true;
             progress.interrupt();
             takeDeferred().forEach(this::postpone);
             goOn.run();
@@ -73,9 +71,7 @@ final class SecondProbe implements BatchWindow.BatchStep<ProbedBatch> {
     }
 
     private void probe(List<ProbedBatch> batches, Runnable then) {
-        if (!hasGivenUp) {
-            clusters.forgetFailures();
-        }
+        clusters.forgetFailures();
         List<ProbedBatch> possible = new ArrayList<>();
         for (ProbedBatch first : batches) {
             if (watermarks.includesLinks() || !clusters.needsLinks(first.batch())) {

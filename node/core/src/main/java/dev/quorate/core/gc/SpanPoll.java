@@ -159,7 +159,7 @@ final class SpanPoll {
         });
     }
 
-    /** A node that is starting answers for no event loop, and may then lack the latest ring for a moment. */
+    /** While a node starts, its answer has no part of any event loop. After that it may lack the latest ring for a moment. */
     private boolean counts(PeerReply.SpansVouched answer) {
         return !answer.shards().isEmpty() && answer.shards().stream().allMatch(shard -> shard.floor() >= minWatermark);
     }

@@ -95,7 +95,7 @@ public sealed interface PeerReply {
      * To {@link PeerRequest.Vouch}, from one member or for a whole cluster.
      *
      * @param floor the lowest among them
-     * @param admitted how many nodes were ever members; it reveals one that came and went between two questions
+     * @param admitted how many nodes were ever members; it reveals one that came and went between two probes
      * @param links the numbers of the clusters with which theirs is linked
      */
     record Vouched(List<Testimony> testimonies, long floor, int admitted, List<Integer> links) implements PeerReply {}

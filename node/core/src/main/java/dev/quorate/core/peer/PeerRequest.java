@@ -398,7 +398,7 @@ public sealed interface PeerRequest {
      * Say for each key whether the stored record is this object and has ended, or is absent.
      *
      * @param keys not empty; their first {@link dev.quorate.core.ring.ShardRange#MAX_BITS} bits are equal, so one shard has all
-     * @param since for the second question, when each member answered the first; otherwise empty
+     * @param since for the second probe, when each member answered the first; otherwise empty
      */
     record Vouch(List<KeyDigest> keys, List<Testimony.Moment> since) implements OfCollection {}
 
@@ -414,7 +414,7 @@ public sealed interface PeerRequest {
     /**
      * Leaves of the hash tree, both included. As with the keys of a {@link Vouch}, one shard has all.
      *
-     * @param since for the second question, when the receiver answered the first
+     * @param since for the second probe, when the receiver answered the first
      */
     record SpanAsked(int firstLeaf, int lastLeaf, Testimony.@Nullable Moment since) {}
 

@@ -12,20 +12,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ScanScheduleTest {
-    private final ScanSchedule history = new ScanSchedule(Duration.ofSeconds(100));
+    private final ScanSchedule schedule = new ScanSchedule(Duration.ofSeconds(100));
 
     @Test
     void keysThatWaitForALinkAreNotReadAgainAndStayOverdue() {
         assertThat(scan(ScanScope.LOCAL, 1000, 900, NEVER)).isZero();
         assertThat(scan(ScanScope.LOCAL, 2000, NEVER, NEVER)).isEqualTo(1000);
-        assertThat(history.oldestLeftSeconds()).isEqualTo(900);
+        assertThat(schedule.oldestLeftSeconds()).isEqualTo(900);
 
         assertThat(scan(ScanScope.ALL, 2010, NEVER, NEVER)).isZero();
-        assertThat(history.oldestLeftSeconds()).isEqualTo(NEVER);
+        assertThat(schedule.oldestLeftSeconds()).isEqualTo(NEVER);
     }
 
     @Test
-    void homeKeysThatMayBeLeftAreRevisitedAPeriodAfterTheLastRevisitHasEnded() {
+    void localKeysThatMayBeLeftAreRevisitedAPeriodAfterTheLastRevisitHasEnded() {
         scan(ScanScope.LOCAL, 1000, NEVER, 950);
 
         assertThat(scan(ScanScope.LOCAL, 1090, NEVER, 1050)).isEqualTo(1000);
@@ -35,13 +35,13 @@ class ScanScheduleTest {
     }
 
     @Test
-    void homeKeysThatEndedWhileAMemberWasAwayAreGatheredAfterwards() {
+    void localKeysThatEndedWhileAMemberWasAwayAreGatheredAfterwards() {
         scan(ScanScope.LOCAL, 1000, NEVER, NEVER);
         scan(ScanScope.NONE, 1010, 1005, NEVER);
 
         assertThat(scan(ScanScope.NONE, 1020, NEVER, NEVER)).isEqualTo(1010);
         assertThat(scan(ScanScope.LOCAL, 1030, NEVER, NEVER)).isEqualTo(1000);
-        assertThat(history.oldestLeftSeconds()).isEqualTo(NEVER);
+        assertThat(schedule.oldestLeftSeconds()).isEqualTo(NEVER);
     }
 
     @Test
@@ -57,9 +57,9 @@ class ScanScheduleTest {
     void aScanWhoseTimeRanOutIsContinuedUntilOneReachesThePresent() {
         assertThat(scanUpTo(ScanScope.ALL, 1000, 300)).isZero();
         assertThat(scanUpTo(ScanScope.ALL, 1200, 600)).isEqualTo(300);
-        history.left(ScanScope.ALL, 450, true);
+        schedule.rewindFor(ScanScope.ALL, 450, true);
         assertThat(scanUpTo(ScanScope.ALL, 1400, 900)).isEqualTo(450);
-        history.left(ScanScope.ALL, 500, false);
+        schedule.rewindFor(ScanScope.ALL, 500, false);
         assertThat(scanUpTo(ScanScope.ALL, 1600, 1600)).isEqualTo(900);
         assertThat(scanUpTo(ScanScope.ALL, 1610, 1610)).isZero();
     }
@@ -68,8 +68,8 @@ class ScanScheduleTest {
     void aRevisitOfSeveralScansIsNotBegunAgainBeforeItsEnd() {
         scan(ScanScope.LOCAL, 1000, NEVER, 10);
         scan(ScanScope.LOCAL, 1010, NEVER, NEVER);
-        ScanPlan revisit = history.next(ScanScope.LOCAL, 1200);
-        history.scanned(revisit, new ScanResult(400, true, NEVER, 10, 0));
+        ScanPlan revisit = schedule.next(ScanScope.LOCAL, 1200);
+        schedule.scanned(revisit, new ScanResult(400, true, NEVER, 10, 0));
 
         assertThat(revisit.fromSeconds()).isEqualTo(10);
         assertThat(scanUpTo(ScanScope.LOCAL, 1400, 800)).isEqualTo(400);
@@ -82,11 +82,11 @@ class ScanScheduleTest {
     @EnumSource(names = {"LOCAL", "NONE"})
     void scansThatPassOverOldKeysTakeTurnsWithScansForRecentOnes(ScanScope scope) {
         scanUpTo(scope, 1000, 300);
-        history.passedOver(scope);
+        schedule.passedOver(scope);
         assertThat(scanUpTo(scope, 1010, 990)).isEqualTo(910);
-        history.passedOver(scope);
+        schedule.passedOver(scope);
         assertThat(scanUpTo(scope, 1020, 600)).isEqualTo(300);
-        history.passedOver(scope);
+        schedule.passedOver(scope);
         assertThat(scanUpTo(scope, 1030, 1030)).isEqualTo(990);
         assertThat(scanUpTo(scope, 1040, 1040)).isEqualTo(600);
     }
@@ -94,30 +94,30 @@ class ScanScheduleTest {
     @Test
     void aScanForRecentKeysDoesNotTryTheLinks() {
         scanUpTo(ScanScope.LOCAL, 1000, 300);
-        history.passedOver(ScanScope.LOCAL);
+        schedule.passedOver(ScanScope.LOCAL);
 
-        assertThat(history.next(ScanScope.ALL, 1010)).isEqualTo(new ScanPlan(ScanScope.LOCAL, 910, 910, 1010));
+        assertThat(schedule.next(ScanScope.ALL, 1010)).isEqualTo(new ScanPlan(ScanScope.LOCAL, 910, 910, 1010));
     }
 
     @Test
     void theOldestWaitingKeyGetsYoungerWhileRunsCatchUp() {
-        history.scanned(history.next(ScanScope.ALL, 1000), new ScanResult(300, true, 10, 10, 0));
-        history.collected(ScanScope.ALL);
-        history.scanned(history.next(ScanScope.ALL, 1010), new ScanResult(600, true, 310, 310, 0));
+        schedule.scanned(schedule.next(ScanScope.ALL, 1000), new ScanResult(300, true, 10, 10, 0));
+        schedule.collected(ScanScope.ALL);
+        schedule.scanned(schedule.next(ScanScope.ALL, 1010), new ScanResult(600, true, 310, 310, 0));
 
-        assertThat(history.oldestLeftSeconds()).isEqualTo(310);
+        assertThat(schedule.oldestLeftSeconds()).isEqualTo(310);
     }
 
     private int scanUpTo(ScanScope scope, int eligibleBeforeSeconds, int reachedSeconds) {
-        ScanPlan plan = history.next(scope, eligibleBeforeSeconds);
-        history.scanned(plan, new ScanResult(reachedSeconds, reachedSeconds < eligibleBeforeSeconds, NEVER, NEVER, 0));
+        ScanPlan plan = schedule.next(scope, eligibleBeforeSeconds);
+        schedule.scanned(plan, new ScanResult(reachedSeconds, reachedSeconds < eligibleBeforeSeconds, NEVER, NEVER, 0));
         return plan.fromSeconds();
     }
 
     /** Returns where the scan began. */
     private int scan(ScanScope scope, int eligibleBeforeSeconds, int oldestLeft, int oldestOpen) {
-        ScanPlan plan = history.next(scope, eligibleBeforeSeconds);
-        history.scanned(plan, new ScanResult(eligibleBeforeSeconds, false, oldestLeft, oldestOpen, 0));
+        ScanPlan plan = schedule.next(scope, eligibleBeforeSeconds);
+        schedule.scanned(plan, new ScanResult(eligibleBeforeSeconds, false, oldestLeft, oldestOpen, 0));
         return plan.fromSeconds();
     }
 }
