@@ -16,6 +16,12 @@ final class Holds {
     /** If this part of the nodes has announced no work, the sum means little. */
     private static final int SILENT_PART = 5;
 
+    /** In a cluster of this size, some node is often restarting. */
+    private static final int LARGE_CLUSTER_NODES = 20;
+
+    /** Such a cluster does not put off its joins for up to this part of its nodes. */
+    private static final int USUALLY_DOWN_PART = 10;
+
     private final RingState ring;
     private final List<ScalingMember> members;
     private final List<Hold> found = new ArrayList<>();
@@ -82,11 +88,12 @@ final class Holds {
                     .filter(member -> !lost.contains(member.id()))
                     .map(ScalingMember::downFor)
                     .anyMatch(downFor -> downFor != null && downFor.compareTo(wait) < 0);
+            boolean holdsJoins = lately && isUnusual(down);
             add(
                     HoldReason.NODE_DOWN,
-                    lately,
+                    holdsJoins,
                     Words.names(down) + (down.size() == 1 ? " is" : " are") + " down"
-                            + (lately ? ". Joins wait until a node has been down for " + Words.duration(wait) : "")
+                            + (holdsJoins ? ". Joins wait until a node has been down for " + Words.duration(wait) : "")
                             + ". Start or replace " + Words.names(down));
         }
         long recovering = ring.moves().stream()
@@ -100,6 +107,11 @@ final class Holds {
         if (!keepers.isEmpty()) {
             add(HoldReason.HINTS_WAIT, false, "the hints on " + Words.names(keepers) + " are not delivered yet");
         }
+    }
+
+    /** A large cluster that waited for every restart might never grow. Its plans spare the nodes that are down (rules.md S4). */
+    private boolean isUnusual(List<NodeId> down) {
+        return members.size() < LARGE_CLUSTER_NODES || USUALLY_DOWN_PART * down.size() > members.size();
     }
 
     private static boolean lacksMajority(List<NodeId> voters, List<NodeId> down) {

@@ -150,6 +150,48 @@ final class ScalingDecisionTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"19, 1, false", "20, 1, true", "20, 2, true", "20, 3, false", "100, 10, true", "100, 11, false"})
+    void aLargeClusterGrowsWhileUpToATenthOfItsNodesRestartButDoesNotShrink(int nodes, int restarting, boolean grows) {
+        restarting(nodes, restarting);
+        assertThat(decision().wanted() > nodes).isEqualTo(grows);
+
+        work.replaceAll((node, before) -> steady(10));
+        assertThat(decision().wanted()).isEqualTo(nodes);
+    }
+
+    @Test
+    void nodesThatHaveLongBeenDownCountTowardsThatTenth() {
+        restarting(20, 1);
+        List.of(10, 11).forEach(node -> down.put(node, Duration.ofHours(1)));
+
+        assertThat(decision().wanted()).isEqualTo(20);
+    }
+
+    @Test
+    @WithMistakes
+    void aLargeClusterThatWaitedForEachRestartWouldNotGrowDuringARollingOne() {
+        restarting(30, 0);
+        for (int node = 1; node <= 30; node++) {
+            down.clear();
+            down.put(node, Duration.ofSeconds(20));
+
+            assertThat(decision().wanted()).isGreaterThan(30);
+            assertThat(Planted.with(
+                            "S4_ANY_RESTART_HOLDS_JOINS", () -> decision().wanted()))
+                    .isEqualTo(30);
+        }
+    }
+
+    /** A cluster that needs more nodes, and whose last ones have just gone down. */
+    private void restarting(int nodes, int restarting) {
+        cluster(nodes, steady(800));
+        change(edit -> edit.scaling(settings(300, 1000, 0)));
+        for (int node = nodes - restarting + 1; node <= nodes; node++) {
+            down.put(node, Duration.ofSeconds(20));
+        }
+    }
+
     /** The three running nodes do the work of three and a half, and the one that is down counts as a node too. */
     @Test
     @WithMistakes
