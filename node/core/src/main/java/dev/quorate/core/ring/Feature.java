@@ -62,7 +62,9 @@ public enum Feature {
     /** The ring notes the buckets that have always been local, whose collection then asks no linked cluster. */
     ALWAYS_LOCAL(10),
     /** Linearizable keys can hold the intents of transactions, whose records lie in {@link TransactionBuckets}. */
-    TRANSACTIONS(11);
+    TRANSACTIONS(11),
+    /** Plans keep the event loops of each node even, and the slots are split before an autoscaler's join needs more. */
+    EVEN_LOOPS(11);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;

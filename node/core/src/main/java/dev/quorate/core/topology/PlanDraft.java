@@ -3,12 +3,12 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.PlacementRules;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -257,19 +257,19 @@ final class PlanDraft {
         takePlaces(wanted);
         SortedSet<NodeId> draining = new TreeSet<>();
         members(NodeStatus.DRAINING).forEach(member -> draining.add(member.id()));
+        PlacementRules rules = PlacementRules.atLevel(ring.level()).keepingSpread(keepsSpread);
         SlotPlan plan;
         try {
             SlotTable start = SlotTable.of(table.epoch(), table.log2Slots(), allMembers(), wanted);
             plan = begins != null || ring.growth().isUnderWay()
-                    ? SlotAllocator.fill(start, owners, down, GrowthPlanning.widthAfter(ring))
+                    ? SlotAllocator.fill(start, owners, down, GrowthPlanning.widthAfter(ring), rules)
                     : SlotAllocator.plan(
                             start,
                             members(NodeStatus.NORMAL, NodeStatus.DRAINING),
                             draining,
                             down,
                             table.width(),
-                            ring.allows(Feature.DATACENTERS_APART),
-                            keepsSpread);
+                            rules);
         } catch (IllegalArgumentException contradiction) {
             return impossible(String.valueOf(contradiction.getMessage()));
         }

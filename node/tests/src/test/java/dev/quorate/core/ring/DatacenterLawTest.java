@@ -29,14 +29,14 @@ class DatacenterLawTest {
         int replicas = any.replicas() + 1;
         SlotTable table = SlotAllocator.initial(any.members(), replicas, 6);
         for (int change = 0; change < 3; change++) {
-            table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, true)
+            table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, AnyRing.RULES)
                     .table();
             long share = evenShare(table);
             for (int slot = 0; slot < table.slots(); slot++) {
                 assertThat(byDatacenter(table, table.owners(slot)).values()).allMatch(owners -> owners <= share);
             }
         }
-        assertThat(SlotAllocator.plan(table, table.members(), Set.of(), replicas, true)
+        assertThat(SlotAllocator.plan(table, table.members(), Set.of(), replicas, AnyRing.RULES)
                         .moves())
                 .isEmpty();
     }
@@ -53,8 +53,8 @@ class DatacenterLawTest {
                     .toList();
             Set<String> out = new TreeSet<>();
             Set<String> in = new TreeSet<>();
-            for (var move :
-                    SlotAllocator.plan(table, weighted, Set.of(), 5, true).moves()) {
+            for (var move : SlotAllocator.plan(table, weighted, Set.of(), 5, AnyRing.RULES)
+                    .moves()) {
                 Member from = table.member(move.from());
                 Member to = table.member(move.to());
                 if (!from.sharesDatacenterWith(to)) {

@@ -36,7 +36,12 @@ class FirstLevelTest {
             rings.update(RingCodec.encode(first).toByteArray());
             rings.update(RingCodec.encode(next).toByteArray());
             deltas.update(RingCodec.between(first, next).changes().toByteArray());
-            SlotPlan plan = SlotAllocator.plan(first.table(), any.changed(members), Set.of(), first.replicas(), false);
+            SlotPlan plan = SlotAllocator.plan(
+                    first.table(),
+                    any.changed(members),
+                    Set.of(),
+                    first.replicas(),
+                    PlacementRules.atLevel(Feature.FIRST_LEVEL));
             plan.moves()
                     .forEach(move -> plans.update(Bytes.utf8(move.slot() + " " + move.from() + " " + move.to())
                             .toByteArray()));
