@@ -231,6 +231,10 @@ final class Changes {
     }
 
     static Change split() {
+        return split(1);
+    }
+
+    static Change split(int times) {
         return ring -> {
             if (ring.growth().isUnderWay()) {
                 return new Step.Not(GrowthChanges.runsAlone());
@@ -239,11 +243,15 @@ final class Changes {
                 return new Step.Not(Rejection.of(Reason.MOVES_UNDER_WAY)
                         .with("moves", ring.moves().size()));
             }
-            if (ring.table().log2Slots() >= SlotTable.MAX_LOG2_SLOTS) {
+            if (ring.table().log2Slots() + times > SlotTable.MAX_LOG2_SLOTS) {
                 return new Step.Not(Rejection.of(Reason.TOO_MANY_SLOTS)
                         .with("slots", ring.table().slots()));
             }
-            return new Step.To(ring.edit().split().build());
+            RingEdit edit = ring.edit();
+            for (int time = 0; time < times; time++) {
+                edit.split();
+            }
+            return new Step.To(edit.build());
         };
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of the ring that no operator requests: the results of transfers, which nodes report and this class commits in
- * batches, and consequences of other changes, such as new voters. The leading voter, which is the reachable voter with
+ * batches, and consequences of other changes, such as new voters or more slots. The leading voter, which is the reachable voter with
  * the lowest id, proposes them. If two nodes both take themselves for it, they only delay each other. Confined to the
  * event loop.
  */
@@ -306,6 +306,10 @@ final class RingHousekeeper {
         Change nextPhase = GrowthChanges.advance(announcedRing);
         if (nextPhase.on(ring) instanceof Change.Step.To) {
             return nextPhase;
+        }
+        Change split = AutoSplit.ifNeeded(proposer::reaches);
+        if (split.on(ring) instanceof Change.Step.To) {
+            return split;
         }
         if (ring.version().equals(balanced)) {
             return null;
