@@ -174,7 +174,7 @@ final class LoopBalancer {
     }
 
     private boolean allows(int place, int node) {
-        return assignment.allows(place / width, place % width, node);
+        return assignment.allowsTrade(place / width, place % width, node);
     }
 
     private void trade(int place, int other) {

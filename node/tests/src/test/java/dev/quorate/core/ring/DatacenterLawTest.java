@@ -24,6 +24,12 @@ class DatacenterLawTest {
         assertPlansAreEvenAndComplete(153_696_417);
     }
 
+    /** In this ring, a trade for even loops could give a row to a node with too many slots, where one with too few fits. */
+    @Test
+    void aPlanLeavesNoMoveThatItsOwnTradesMakePossible() {
+        assertPlansAreEvenAndComplete(167);
+    }
+
     private static void assertPlansAreEvenAndComplete(long seed) {
         AnyRing any = new AnyRing(seed, 2 + (int) (seed % 3));
         int replicas = any.replicas() + 1;
