@@ -24,19 +24,25 @@ class DatacenterLawTest {
         assertPlansAreEvenAndComplete(153_696_417);
     }
 
+    /** In this ring, a trade for even loops could give a row to a node with too many slots, where one with too few fits. */
+    @Test
+    void aPlanLeavesNoMoveThatItsOwnTradesMakePossible() {
+        assertPlansAreEvenAndComplete(167);
+    }
+
     private static void assertPlansAreEvenAndComplete(long seed) {
         AnyRing any = new AnyRing(seed, 2 + (int) (seed % 3));
         int replicas = any.replicas() + 1;
         SlotTable table = SlotAllocator.initial(any.members(), replicas, 6);
         for (int change = 0; change < 3; change++) {
-            table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, true)
+            table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, AnyRing.RULES)
                     .table();
             long share = evenShare(table);
             for (int slot = 0; slot < table.slots(); slot++) {
                 assertThat(byDatacenter(table, table.owners(slot)).values()).allMatch(owners -> owners <= share);
             }
         }
-        assertThat(SlotAllocator.plan(table, table.members(), Set.of(), replicas, true)
+        assertThat(SlotAllocator.plan(table, table.members(), Set.of(), replicas, AnyRing.RULES)
                         .moves())
                 .isEmpty();
     }
@@ -53,8 +59,8 @@ class DatacenterLawTest {
                     .toList();
             Set<String> out = new TreeSet<>();
             Set<String> in = new TreeSet<>();
-            for (var move :
-                    SlotAllocator.plan(table, weighted, Set.of(), 5, true).moves()) {
+            for (var move : SlotAllocator.plan(table, weighted, Set.of(), 5, AnyRing.RULES)
+                    .moves()) {
                 Member from = table.member(move.from());
                 Member to = table.member(move.to());
                 if (!from.sharesDatacenterWith(to)) {
