@@ -196,6 +196,8 @@ public final class Router {
             changes.read(from, page, answer);
         } else if (request instanceof PeerRequest.Ping) {
             answer.accept(own.monitor().pong());
+        } else if (request instanceof PeerRequest.LoopPing ping) {
+            pingLoop(Math.floorMod(ping.loop(), shards.size()), answer);
         } else if (request instanceof PeerRequest.OfTopology || request instanceof PeerRequest.OfMembership) {
             Consumer<PeerReply> here = loops.answerFrom(Loops.FIRST, answer);
             if (!offer(Loops.FIRST, 0, guarded(Loops.FIRST, () -> whole.onPeerRequest(from, request, here)))) {
@@ -221,6 +223,13 @@ public final class Router {
         } else {
             gateway.onRequest(from, request, timeout, answer);
         }
+    }
+
+    /** If too much waits for that loop, the ping gets no answer. A refusal would be a sign of life from a loop that may hang (rules.md C9). */
+    private void pingLoop(int loop, Consumer<PeerReply> answer) {
+        Shard shard = shards.get(loop);
+        Consumer<PeerReply> here = loops.answerFrom(loop, answer);
+        loops.offer(loop, 0, () -> here.accept(shard.monitor().pong()));
     }
 
     /** The bucket decides the hash of a key, and so its loop. A loop that was chosen without it could update a record of another one (groups.md Q9). */

@@ -62,6 +62,7 @@ final class PeerGroup {
                 .limit(MOST_PEERS)
                 .map(NodeEntry::id)
                 .toList();
+        peers.monitor(members);
         if (nowNanos - routesKeptSinceNanos >= ROUTE_KEPT_NANOS) {
             routesKeptSinceNanos = nowNanos;
             // Routes between datacenters change for good. Within one, a longer way is a fault for as long as it lasts.

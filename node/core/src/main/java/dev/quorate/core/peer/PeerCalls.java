@@ -279,6 +279,11 @@ public final class PeerCalls {
         return health.wasLineBusyWithin(health.peer(peer), time);
     }
 
+    /** See {@link PeerTransport#monitor}. */
+    public void monitor(List<NodeId> group) {
+        transport.monitor(group);
+    }
+
     /** Pings those of the group whose last ping is older than the interval, and any other peer that is slow. */
     public void ping(List<NodeId> group, Duration interval) {
         for (NodeId peer : group) {

@@ -3,6 +3,7 @@ package dev.quorate.core.peer;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Sends requests to peers in batches over long-lived streams. Called on the event loop; calls back into {@link
@@ -49,4 +50,7 @@ public interface PeerTransport {
 
     /** Sends the deferred requests to the peer now, if there are any. */
     default void hurry(NodeId peer) {}
+
+    /** Names the few peers by whose pings this loop measures the network (limping.md K1). The way to them should not lead through another loop. */
+    default void monitor(List<NodeId> peers) {}
 }

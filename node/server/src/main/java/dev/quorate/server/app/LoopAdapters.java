@@ -60,7 +60,7 @@ final class LoopAdapters {
         this.metrics = metrics;
         this.storage = storage;
         this.compression = new ZstdCompression(metrics);
-        // The first loop sends for all to a peer of an earlier release.
+        // The first loop also sends for the loops that have no stream to a peer.
         long queueBytes = settings.limits().peerQueueBytes();
         this.peerLimits = PeerLimits.of(
                 ofFirstLoop == null ? queueBytes : share(queueBytes, context.loop()), storage.largestBatchBytes());

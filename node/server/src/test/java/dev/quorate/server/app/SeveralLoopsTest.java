@@ -11,6 +11,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.quorate.core.Shard;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.proto.admin.v1.GetHotKeysRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
@@ -41,6 +46,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -154,6 +160,75 @@ class SeveralLoopsTest {
             }
             assertThat(probe(nodes, "/healthz", Patience.LIMIT)).isEqualTo(200);
         }
+    }
+
+    /** With five peers, a loop monitors four, and has no stream of its own to the fifth. */
+    @Test
+    @Tag("full")
+    void aLoopThatSendsThroughTheFirstNoticesThatThePeersLoopHangs() throws Exception {
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        try (LocalNodes nodes = LocalNodes.start(folder, 6, "loops: 2\n")) {
+            NodeProcess caller = nodes.node(1);
+            List<NodeId> monitored = awaitNodes()
+                    .until(() -> askLoop(caller, 1, shard -> shard.monitor().group()), group -> !group.isEmpty());
+            NodeId peer = IntStream.rangeClosed(2, 6)
+                    .mapToObj(NodeId::new)
+                    .filter(other -> !monitored.contains(other))
+                    .findFirst()
+                    .orElseThrow();
+            CompletableFuture<Void> hangs = new CompletableFuture<>();
+            try {
+                nodes.node(peer.number())
+                        .withCore(core -> core.shards()
+                                .get(1)
+                                .replica()
+                                .node()
+                                .loop()
+                                .execute(() -> {
+                                    hangs.complete(null);
+                                    goOn.join();
+                                }));
+                hangs.join();
+
+                assertThat(ping(caller, 1, peer, Duration.ofSeconds(1))).isFalse();
+                awaitNodes().until(() -> !isAnswering(caller, 1, peer));
+                awaitNodes().until(() -> ping(caller, 0, peer, Patience.LIMIT));
+            } finally {
+                goOn.complete(null);
+            }
+
+            awaitNodes().until(() -> isAnswering(caller, 1, peer));
+            assertThat(ping(caller, 1, peer, Patience.LIMIT)).isTrue();
+            assertThat(nodes.metric(1, "quorate_peer_requests_relayed_total")).isPositive();
+            assertThat(nodes.fatal).isEmpty();
+        }
+    }
+
+    private static boolean isAnswering(NodeProcess node, int loop, NodeId peer) throws InterruptedException {
+        return askLoop(node, loop, shard -> shard.replica().node().peers().answering(peer));
+    }
+
+    /** Returns whether the peer has answered. */
+    private static boolean ping(NodeProcess node, int loop, NodeId peer, Duration timeout) throws InterruptedException {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        node.withCore(core -> {
+            NodeContext context = core.shards().get(loop).replica().node();
+            context.loop()
+                    .execute(() -> context.peers()
+                            .call(
+                                    peer,
+                                    PeerRequest.Ping.INSTANCE,
+                                    timeout,
+                                    reply -> answered.complete(reply instanceof PeerReply.Pong),
+                                    failure -> answered.complete(false)));
+        });
+        return answered.join();
+    }
+
+    private static <T> T askLoop(NodeProcess node, int loop, Function<Shard, T> question) throws InterruptedException {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        node.withCore(core -> core.ask(question, all -> answer.complete(all.get(loop))));
+        return answer.join();
     }
 
     /** All go to the second of two loops. */

@@ -13,106 +13,300 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to the peers for each event loop but the first, which alone searches for them. While that one has a stream to a peer, this loop opens its
- * own to the same address. Until then, and to earlier releases, which keep one stream of each peer, it sends through the first loop. Confined to
- * its loop.
+ * The way to the peers for each event loop but the first, which alone searches for them and has a stream to each. This loop relays its requests
+ * through that stream, and opens its own to the same address while the {@link StreamPolicy} asks for one. A request is answered on the connection
+ * that took it, so requests may overtake each other at a switch, which core allows. Confined to its loop.
  */
 public final class FollowingTransport implements PeerTransport {
     /** Above these bits, the id of an operation that the first loop sends has the loop that waits for it. */
     static final int ID_BITS = 56;
 
+    private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(1);
+    private static final int NO_SHARE = -1;
+
     /**
      * The stream of the first loop to a peer.
      *
      * @param connection its number; 0 if there is none
+     * @param peerLoops 0 for an earlier release, which keeps only one stream of each peer
+     * @param routesPings whether the peer passes a {@link PeerRequest.LoopPing} to its loop
      * @param problem why it takes no requests; empty if it does
-     * @param takesSeveral whether the peer keeps a stream for each loop
      */
-    record FirstStream(long connection, String address, int level, boolean takesSeveral, String problem) {}
+    record FirstStream(
+            long connection, String address, int level, int peerLoops, boolean routesPings, String problem) {}
+
+    /** The state of this loop's own stream to a peer. Only {@code OPEN} sends over it. */
+    private enum Phase {
+        CLOSED,
+        OPENING,
+        /** Also after the stream has failed, while it connects again. The peer is unreachable then, since its loop may hang (rules.md C9). */
+        OPEN,
+        /** It waits for its last answers. */
+        DRAINING
+    }
+
+    /** What this loop knows about one peer. */
+    private static final class Route {
+        final NodeId peer;
+        final StreamPolicy.Demand demand;
+        FirstStream first;
+        Phase phase = Phase.CLOSED;
+        long drainingSinceNanos;
+        /** As the first loop has heard it. */
+        int share = NO_SHARE;
+
+        int relayedUnanswered;
+        long relayedAtNanos;
+
+        Route(NodeId peer, FirstStream first, StreamPolicy.Demand demand) {
+            this.peer = peer;
+            this.first = first;
+            this.demand = demand;
+        }
+    }
 
     private final PeerGrpcTransport own;
     private final PeerGrpcTransport first;
+    private final StreamPolicy policy;
     private final Loops loops;
     private final int loop;
-    private final Map<NodeId, FirstStream> streams = new HashMap<>();
+    private final Map<NodeId, Route> routes = new HashMap<>();
+    private List<NodeId> monitored = List.of();
+    private boolean reviewScheduled;
 
     /** Call in the order of the loops. Start {@code own} without peers, and before {@code first}. */
     public FollowingTransport(PeerGrpcTransport own, PeerGrpcTransport first) {
+        this(own, first, new StreamPolicy(own.context.clock()));
+    }
+
+    FollowingTransport(PeerGrpcTransport own, PeerGrpcTransport first, StreamPolicy policy) {
         this.own = own;
         this.first = first;
+        this.policy = policy;
         this.loops = own.context.loop().loops();
         this.loop = own.context.loop().index();
+        own.following = this;
         first.followers.add(this);
     }
 
     /** @param now null if the peer is no member any more */
     void learn(NodeId peer, @Nullable FirstStream now) {
-        FirstStream before = now == null ? streams.remove(peer) : streams.put(peer, now);
-        if (before != null && before.connection != 0 && (now == null || now.connection != before.connection)) {
-            own.partFrom(peer);
-            own.events().onConnectionLost(peer, before.connection);
+        Route route = now == null
+                ? routes.remove(peer)
+                : routes.computeIfAbsent(peer, unknown -> new Route(peer, now, policy.newDemand()));
+        if (route == null) {
+            return;
         }
-        if (now != null && now.connection != 0 && now.takesSeveral) {
-            own.meet(new TreeMap<>(Map.of(peer, new PeerRoute(List.of(now.address), true))));
+        long former = route.first.connection;
+        if (now != null) {
+            route.first = now;
+        }
+        if (former != 0 && (now == null || now.connection != former)) {
+            // The own stream may lead to a process that the first loop has given up. The demand stays for the next one.
+            route.phase = Phase.CLOSED;
+            route.relayedUnanswered = 0;
+            route.share = NO_SHARE;
+            own.partFrom(peer);
+            own.events().onConnectionLost(peer, former);
+        }
+        if (now != null) {
+            review(route);
         }
     }
 
-    /** An answer that came to the first loop. */
-    void answered(NodeId peer, long connection, long taggedId, PeerReply reply) {
+    /** An answer that came to the first loop. The peer's time must be known before it (clocks.md Z6). */
+    void answered(NodeId peer, long connection, long taggedId, PeerReply reply, long clusterMillis) {
+        Route route = routes.get(peer);
+        if (route != null && route.first.connection == connection && route.relayedUnanswered > 0) {
+            route.relayedUnanswered--;
+        }
+        own.events().onTime(clusterMillis);
         own.events().onPeerReply(peer, connection, taggedId & (1L << ID_BITS) - 1, reply);
+    }
+
+    /** The first loop has heard it. An own stream brings it sooner. */
+    void heardOfShare(NodeId peer, int share) {
+        Route route = routes.get(peer);
+        if (route != null) {
+            route.share = share;
+            if (!isDirect(route)) {
+                own.events().onShare(peer, share);
+            }
+        }
+    }
+
+    /**
+     * Relayed requests wait behind a long message of the first loop's stream, so the peer is not silent. But pings wait there too, and cannot show
+     * whether its loop hangs. An own stream can: once that has failed to open, the busy line no longer counts (rules.md C9).
+     */
+    void lineIsBusy(NodeId peer) {
+        Route route = routes.get(peer);
+        if (route == null || !awaitsRelayed(route)) {
+            return;
+        }
+        route.demand.renew();
+        review(route);
+        if (!own.hasTried(peer) || own.reachable(peer)) {
+            own.events().onLineBusy(peer);
+        }
+    }
+
+    private boolean awaitsRelayed(Route route) {
+        return route.relayedUnanswered > 0 && !policy.hasDrainTimedOut(route.relayedAtNanos);
+    }
+
+    @Override
+    public void monitor(List<NodeId> peers) {
+        monitored = peers;
+        for (NodeId peer : peers) {
+            Route route = routes.get(peer);
+            if (route != null) {
+                review(route);
+            }
+        }
+    }
+
+    /** Opens and closes streams as the policy says. It runs once a second while any is open or needed. */
+    void review() {
+        routes.values().forEach(this::review);
+    }
+
+    private void review(Route route) {
+        if (!own.isRunning() || route.first.connection == 0 || route.first.peerLoops == 0) {
+            return;
+        }
+        // Without routed pings, only an own stream shows that the peer's loop hangs (rules.md C9).
+        boolean required = !route.first.routesPings;
+        if (monitored.contains(route.peer)) {
+            route.demand.renew();
+        }
+        if (required || route.demand.needsStream()) {
+            open(route, required);
+        } else if (route.phase != Phase.CLOSED) {
+            close(route);
+        } else {
+            return;
+        }
+        if (!reviewScheduled) {
+            reviewScheduled = true;
+            own.context.loop().after(REVIEW_INTERVAL, () -> {
+                reviewScheduled = false;
+                review();
+            });
+        }
+    }
+
+    private void open(Route route, boolean required) {
+        if (route.phase == Phase.DRAINING) {
+            route.phase = Phase.OPENING;
+        } else if (route.phase == Phase.CLOSED) {
+            if (!required && !policy.tryOpening()) {
+                own.streamMetrics.postponed().increment();
+                return;
+            }
+            route.phase = Phase.OPENING;
+            own.streamMetrics.opened().increment();
+            own.meet(new TreeMap<>(Map.of(route.peer, new PeerRoute(List.of(route.first.address), true))));
+        }
+    }
+
+    private void close(Route route) {
+        if (route.phase != Phase.DRAINING) {
+            route.phase = Phase.DRAINING;
+            route.drainingSinceNanos = policy.nanos();
+        }
+        if (!own.awaitsAnswers(route.peer) || policy.hasDrainTimedOut(route.drainingSinceNanos)) {
+            route.phase = Phase.CLOSED;
+            own.streamMetrics.closed().increment();
+            own.closeIdle(route.peer);
+            if (route.share != NO_SHARE) {
+                // The own stream may have missed the latest change.
+                own.events().onShare(route.peer, route.share);
+            }
+        }
+    }
+
+    /** Whether requests go over the own stream. One that cannot be opened leaves them with the first loop, if pings are routed there. */
+    private boolean isDirect(Route route) {
+        if (route.phase == Phase.OPENING
+                && (route.first.routesPings ? own.reachable(route.peer) : own.hasTried(route.peer))) {
+            route.phase = Phase.OPEN;
+        }
+        return route.phase == Phase.OPEN;
+    }
+
+    long reachablePeers() {
+        return routes.keySet().stream().filter(this::reachable).count();
     }
 
     @Override
     public boolean reachable(NodeId peer) {
-        // Not through the first loop once its own stream has failed: the peer's loop may hang (rules.md C9).
-        if (own.hasTried(peer)) {
-            return own.reachable(peer);
-        }
-        FirstStream stream = streams.get(peer);
-        return stream != null && stream.problem.isEmpty();
+        Route route = routes.get(peer);
+        return route != null && (isDirect(route) ? own.reachable(peer) : route.first.problem.isEmpty());
     }
 
     @Override
     public String unreachableBecause(NodeId peer) {
-        if (own.hasTried(peer)) {
-            return own.unreachableBecause(peer);
+        Route route = routes.get(peer);
+        if (route == null) {
+            return "not connected yet";
         }
-        FirstStream stream = streams.get(peer);
-        return stream == null ? "not connected yet" : stream.problem;
+        return isDirect(route) ? own.unreachableBecause(peer) : route.first.problem;
     }
 
     @Override
     public int levelOf(NodeId peer) {
-        FirstStream stream = streams.get(peer);
-        return stream != null && reachable(peer) ? stream.level : 0;
+        Route route = routes.get(peer);
+        return route != null && reachable(peer) ? route.first.level : 0;
+    }
+
+    @Override
+    public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+        return send(peer, operationId, request, timeout, false);
     }
 
     @Override
     public long sendDeferred(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
-        return own.hasTried(peer)
-                ? own.sendDeferred(peer, operationId, request, timeout)
-                : send(peer, operationId, request, timeout);
+        return send(peer, operationId, request, timeout, true);
     }
 
     @Override
     public void hurry(NodeId peer) {
         own.hurry(peer);
+        Route route = routes.get(peer);
+        if (route != null && awaitsRelayed(route)) {
+            loops.offer(Loops.FIRST, 0, () -> first.hurry(peer));
+        }
     }
 
-    @Override
-    public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
-        if (own.hasTried(peer)) {
-            return own.send(peer, operationId, request, timeout);
+    private long send(NodeId peer, long operationId, PeerRequest request, Duration timeout, boolean deferred) {
+        Route route = routes.get(peer);
+        if (route == null) {
+            return NOT_SENT;
         }
-        FirstStream stream = streams.get(peer);
+        if (route.demand.record(request) && route.phase != Phase.OPEN) {
+            review(route);
+        }
+        return isDirect(route)
+                ? own.send(peer, operationId, request, timeout, deferred)
+                : relay(route, operationId, request, timeout, deferred);
+    }
+
+    private long relay(Route route, long operationId, PeerRequest request, Duration timeout, boolean deferred) {
+        NodeId peer = route.peer;
+        FirstStream stream = route.first;
         long taggedId = (long) loop << ID_BITS | operationId;
-        return stream != null
-                        && stream.problem.isEmpty()
-                        && loops.offer(
-                                Loops.FIRST,
-                                request.valueBytes(),
-                                () -> first.relay(peer, stream.connection, taggedId, request, timeout))
-                ? stream.connection
-                : NOT_SENT;
+        // The peer's first loop must not answer for the loop that serves the requests of this one (rules.md C9).
+        PeerRequest relayed = request instanceof PeerRequest.Ping
+                ? new PeerRequest.LoopPing(PeerConnector.matchingLoop(own.context.loop(), stream.peerLoops))
+                : request;
+        Runnable task = () -> first.relay(peer, stream.connection, taggedId, relayed, timeout, deferred);
+        if (!stream.problem.isEmpty() || !loops.offer(Loops.FIRST, request.valueBytes(), task)) {
+            return NOT_SENT;
+        }
+        route.relayedUnanswered = awaitsRelayed(route) ? route.relayedUnanswered + 1 : 1;
+        route.relayedAtNanos = policy.nanos();
+        own.streamMetrics.relayed().increment();
+        return stream.connection;
     }
 }

@@ -71,17 +71,17 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
 
     @Override
     public void heardOfShare(int share) {
-        events.onShare(peer, share);
+        transport.heardOfShare(peer, share);
     }
 
     @Override
     public void heardOfTime(long clusterMillis) {
-        events.onTime(clusterMillis);
+        transport.heardOfTime(clusterMillis);
     }
 
     @Override
     public void lineIsBusy() {
-        events.onLineBusy(peer);
+        transport.lineIsBusy(peer);
     }
 
     @Override

@@ -404,6 +404,7 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
 
     private void answered(List<WireAnswer> answers) {
         answeredAtNanos = transport.context.clock().nanos();
+        connector.answered(answers.size());
         for (WireAnswer answer : answers) {
             PeerReply reply;
             try {

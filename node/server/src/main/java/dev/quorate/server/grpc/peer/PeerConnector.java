@@ -72,11 +72,16 @@ final class PeerConnector {
     private Duration delay = FIRST_RETRY;
     private String because = "not connected yet";
     private boolean stopped;
+    private boolean idle;
     private boolean tried;
     private boolean refused;
     private int level;
     /** As the peer has said; until then it is taken to be like this node. 0 for an earlier release. */
     private int peerLoops;
+
+    private boolean routesPings;
+    /** Requests of the present connection, including those whose callers have given up. */
+    private long unanswered;
 
     private long downSinceNanos;
     private long patienceNanos = START_PATIENCE_NANOS;
@@ -195,7 +200,10 @@ final class PeerConnector {
 
     /** The loop of the peer that has most keys of this one. Pings take the same way, and so find a loop that hangs (rules.md C9). */
     private int wantedLoop() {
-        NettyEventLoop loop = context.loop();
+        return matchingLoop(context.loop(), peerLoops);
+    }
+
+    static int matchingLoop(NettyEventLoop loop, int peerLoops) {
         return loop.index() * peerLoops / loop.siblings().size();
     }
 
@@ -214,7 +222,7 @@ final class PeerConnector {
 
     FollowingTransport.FirstStream describe() {
         long number = connection != null && connection.isEstablished() ? connection.number() : 0;
-        return new FollowingTransport.FirstStream(number, found, level, peerLoops > 0, unreachableBecause());
+        return new FollowingTransport.FirstStream(number, found, level, peerLoops, routesPings, unreachableBecause());
     }
 
     /** The other loops would repeat what the first one says about a peer. */
@@ -224,6 +232,10 @@ final class PeerConnector {
 
     boolean tried() {
         return tried;
+    }
+
+    boolean isEstablished() {
+        return connection != null && connection.isEstablished();
     }
 
     boolean reachable() {
@@ -255,12 +267,26 @@ final class PeerConnector {
 
     long send(long operationId, PeerRequest request, Duration timeout, boolean deferred) {
         PeerConnection current = connection;
-        return current == null ? PeerTransport.NOT_SENT : current.send(operationId, request, timeout, deferred);
+        long sent = current == null ? PeerTransport.NOT_SENT : current.send(operationId, request, timeout, deferred);
+        if (sent != PeerTransport.NOT_SENT && sent != PeerTransport.TOO_LARGE) {
+            unanswered++;
+        }
+        return sent;
+    }
+
+    void answered(int answers) {
+        unanswered -= answers;
+    }
+
+    /** Also true if the peer will never answer a request, as when its outcome is unknown. */
+    boolean awaitsAnswers() {
+        return unanswered > 0;
     }
 
     /** The peer has accepted the greeting. */
     void established(PeerGreeting answer) {
         level = ClusterIdentity.levelOf(answer.getLevel());
+        routesPings = answer.getRoutesPings();
         refused = false;
         tried = true;
         delay = FIRST_RETRY;
@@ -311,7 +337,12 @@ final class PeerConnector {
                     .log("{} lost, connection {}: {}", peer, ended.number(), end);
         }
         downSinceNanos = context.clock().nanos();
-        peer.lost(ended.number());
+        boolean failsCalls = awaitsAnswers();
+        unanswered = 0;
+        // Core would forget its open pings to a peer that it still reaches through the first loop.
+        if (failsCalls || !idle) {
+            peer.lost(ended.number());
+        }
         peer.changed();
         pause();
     }
@@ -406,6 +437,12 @@ final class PeerConnector {
         if (connection != null) {
             connection.close(why);
         }
+    }
+
+    /** Stops, and reports a lost connection only if that has unanswered requests. */
+    void stopAsIdle() {
+        idle = true;
+        stop("the stream is idle");
     }
 
     void stop(String why) {

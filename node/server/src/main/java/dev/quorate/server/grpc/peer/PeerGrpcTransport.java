@@ -16,10 +16,11 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a stream from one event loop to each other member, with a new {@link PeerConnection} whenever the last one has ended. */
+/** Keeps a stream from one event loop to each member that it has met, with a new {@link PeerConnection} whenever the last one has ended. */
 public final class PeerGrpcTransport implements PeerTransport {
     // For the connectors and their connections.
     public final ServerContext context;
@@ -34,15 +35,22 @@ public final class PeerGrpcTransport implements PeerTransport {
     final Metrics.Counter connectionsLost;
     final Metrics.Counter queueFull;
     final Metrics.Counter tooLarge;
+    final StreamMetrics streamMetrics;
 
     /** On the first loop, the transports of the others. */
     final List<FollowingTransport> followers = new ArrayList<>();
+
+    /** On the other loops, the transport that uses this one. */
+    @Nullable
+    FollowingTransport following;
 
     private final SortedMap<NodeId, PeerConnector> connectors = new TreeMap<>();
     private @Nullable PeerEvents events;
     private List<String> seeds = List.of();
     private Predicate<InetSocketAddress> own = socket -> false;
     private @Nullable PeerGrpcService service;
+    /** The peer's time in the message whose answers are being passed on. */
+    private long heardMillis;
     /** Null unless the transport runs. */
     private @Nullable BiFunction<NodeId, PeerRoute, PeerConnector> newConnector;
 
@@ -66,9 +74,16 @@ public final class PeerGrpcTransport implements PeerTransport {
         metrics.gauge(
                 "peers_reachable",
                 "Reachable peers",
-                () -> connectors.values().stream()
-                        .filter(PeerConnector::reachable)
-                        .count());
+                () -> following == null ? count(PeerConnector::reachable) : following.reachablePeers());
+        metrics.gauge(
+                "peer_streams_open",
+                "Streams from this node to other members; at most one for each event loop and member",
+                () -> count(PeerConnector::isEstablished));
+        this.streamMetrics = StreamMetrics.of(metrics);
+    }
+
+    private long count(Predicate<PeerConnector> condition) {
+        return connectors.values().stream().filter(condition).count();
     }
 
     /**
@@ -104,32 +119,58 @@ public final class PeerGrpcTransport implements PeerTransport {
     void publish(NodeId peer) {
         PeerConnector connector = connectors.get(peer);
         FollowingTransport.FirstStream stream = connector == null || followers.isEmpty() ? null : connector.describe();
+        tellFollowers(follower -> follower.learn(peer, stream));
+    }
+
+    void heardOfShare(NodeId peer, int share) {
+        events().onShare(peer, share);
+        tellFollowers(follower -> follower.heardOfShare(peer, share));
+    }
+
+    void heardOfTime(long clusterMillis) {
+        heardMillis = clusterMillis;
+        events().onTime(clusterMillis);
+    }
+
+    void lineIsBusy(NodeId peer) {
+        events().onLineBusy(peer);
+        tellFollowers(follower -> follower.lineIsBusy(peer));
+    }
+
+    private void tellFollowers(Consumer<FollowingTransport> news) {
         for (int loop = 1; loop <= followers.size(); loop++) {
             FollowingTransport follower = followers.get(loop - 1);
-            context.loop().loops().send(loop, () -> follower.learn(peer, stream));
+            context.loop().loops().send(loop, () -> news.accept(follower));
         }
     }
 
     /** Sends the request of another loop over that connection, or refuses it. */
-    void relay(NodeId peer, long connection, long taggedId, PeerRequest request, Duration timeout) {
+    void relay(NodeId peer, long connection, long taggedId, PeerRequest request, Duration timeout, boolean deferred) {
         PeerConnection present = connectionTo(peer);
         long sent = present == null || present.number() != connection
                 ? NOT_SENT
-                : present.send(taggedId, request, timeout, false);
-        if (sent == NOT_SENT) {
-            answered(peer, connection, taggedId, PeerReply.Refused.OVERLOADED);
-        } else if (sent == TOO_LARGE) {
-            answered(peer, connection, taggedId, new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
+                : send(peer, taggedId, request, timeout, deferred);
+        if (sent == TOO_LARGE) {
+            passAnswer(peer, connection, taggedId, new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE), 0);
+        } else if (sent == NOT_SENT && !(request instanceof PeerRequest.LoopPing)) {
+            // A refused ping would count as a sign of life of the peer.
+            passAnswer(peer, connection, taggedId, PeerReply.Refused.OVERLOADED, 0);
         }
     }
 
     void answered(NodeId peer, long connection, long operationId, PeerReply reply) {
+        passAnswer(peer, connection, operationId, reply, heardMillis);
+    }
+
+    private void passAnswer(NodeId peer, long connection, long operationId, PeerReply reply, long clusterMillis) {
         int loop = (int) (operationId >>> FollowingTransport.ID_BITS);
         if (loop == 0 || loop > followers.size()) {
             events().onPeerReply(peer, connection, operationId, reply);
         } else {
             FollowingTransport follower = followers.get(loop - 1);
-            context.loop().loops().send(loop, () -> follower.answered(peer, connection, operationId, reply));
+            context.loop()
+                    .loops()
+                    .send(loop, () -> follower.answered(peer, connection, operationId, reply, clusterMillis));
         }
     }
 
@@ -137,6 +178,24 @@ public final class PeerGrpcTransport implements PeerTransport {
     boolean hasTried(NodeId peer) {
         PeerConnector connector = connectors.get(peer);
         return connector != null && connector.tried();
+    }
+
+    /** See {@link PeerConnector#awaitsAnswers}. */
+    boolean awaitsAnswers(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector != null && connector.awaitsAnswers();
+    }
+
+    /** Ends the connection to a member, until the next {@link #meet}. */
+    void closeIdle(NodeId peer) {
+        PeerConnector connector = connectors.remove(peer);
+        if (connector != null) {
+            connector.stopAsIdle();
+        }
+    }
+
+    boolean isRunning() {
+        return newConnector != null;
     }
 
     @Nullable
@@ -194,7 +253,7 @@ public final class PeerGrpcTransport implements PeerTransport {
 
     /** The number of peers that have neither been reached yet, nor failed to answer. */
     public int untriedPeers() {
-        return (int) connectors.values().stream().filter(each -> !each.tried()).count();
+        return (int) count(each -> !each.tried());
     }
 
     @Override
@@ -247,7 +306,7 @@ public final class PeerGrpcTransport implements PeerTransport {
         }
     }
 
-    private long send(NodeId peer, long operationId, PeerRequest request, Duration timeout, boolean deferred) {
+    long send(NodeId peer, long operationId, PeerRequest request, Duration timeout, boolean deferred) {
         @Nullable PeerConnector connector = connectors.get(peer);
         return connector == null ? NOT_SENT : connector.send(operationId, request, timeout, deferred);
     }

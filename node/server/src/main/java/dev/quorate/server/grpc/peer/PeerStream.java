@@ -263,6 +263,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         first.greeting = service.limits.addTo(own).toBuilder()
                 .setLoops(context.loop().siblings().size())
                 .setLoop(context.loop().index())
+                .setRoutesPings(true)
                 .build();
         first.ringVersion = own.hasLink() ? service.identity.epoch() : 0;
         observer.onNext(first);

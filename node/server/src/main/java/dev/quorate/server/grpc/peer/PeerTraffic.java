@@ -64,6 +64,7 @@ record PeerTraffic(
         }
         boolean member = request instanceof PeerRequest.OfMembership
                 || request instanceof PeerRequest.Ping
+                || request instanceof PeerRequest.LoopPing
                 || request instanceof PeerRequest.AskLoad;
         return member ? membership : operations;
     }

@@ -367,10 +367,11 @@ class PeerCodecLawTest {
     }
 
     private static PeerRequest anyPing(Random random) {
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(5)) {
             case 0 -> PeerRequest.Ping.INSTANCE;
             case 1 -> PeerRequest.AskDisk.INSTANCE;
             case 2 -> new PeerRequest.CleanStop(random.nextInt(2) * 1000L);
+            case 3 -> new PeerRequest.LoopPing(random.nextInt(3));
             default ->
                 new PeerRequest.CatchUp(
                         random.nextBoolean() ? null : new NodeId(3),

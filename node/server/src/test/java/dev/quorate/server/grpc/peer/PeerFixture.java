@@ -80,6 +80,8 @@ public final class PeerFixture {
         final LinkedBlockingQueue<Object> events = new LinkedBlockingQueue<>();
         final LinkedBlockingQueue<NodeId> busyLines = new LinkedBlockingQueue<>();
         final LinkedBlockingQueue<Long> ringVersions = new LinkedBlockingQueue<>();
+        volatile int share = -1;
+        volatile long clusterMillis;
 
         @Override
         public void onPeerReply(NodeId peer, long connection, long operationId, PeerReply reply) {
@@ -89,6 +91,16 @@ public final class PeerFixture {
         @Override
         public void onConnectionLost(NodeId peer, long connection) {
             events.add(new Lost(peer, connection));
+        }
+
+        @Override
+        public void onShare(NodeId peer, int percent) {
+            share = percent;
+        }
+
+        @Override
+        public void onTime(long peerMillis) {
+            clusterMillis = peerMillis;
         }
 
         @Override

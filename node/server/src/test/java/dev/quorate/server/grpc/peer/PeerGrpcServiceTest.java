@@ -510,7 +510,10 @@ class PeerGrpcServiceTest {
             out.onNext(ExchangeRequest.newBuilder()
                     .setGreeting(PeerFixture.identity(N2).greetingTo(N1))
                     .build());
-            assertThat(next().getGreeting().toBuilder().clearLoops().build())
+            assertThat(next().getGreeting().toBuilder()
+                            .clearLoops()
+                            .clearRoutesPings()
+                            .build())
                     .isEqualTo(new PeerLimits(MAX_BYTES, MAX_MESSAGE_BYTES)
                             .addTo(PeerFixture.identity(N1).greetingTo(N2)));
         }

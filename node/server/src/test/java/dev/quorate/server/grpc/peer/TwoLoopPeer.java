@@ -1,0 +1,128 @@
+package dev.quorate.server.grpc.peer;
+
+import static dev.quorate.server.grpc.peer.PeerFixture.N2;
+
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.server.config.Address;
+import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.grpc.TestContext;
+import dev.quorate.server.grpc.calls.Listening;
+import dev.quorate.server.grpc.calls.SharedPort;
+import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.tls.Port;
+import dev.quorate.testing.FreePorts;
+import dev.quorate.testing.Patience;
+import io.grpc.ForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The services of n2 on two event loops behind one port. The test answers their requests. */
+final class TwoLoopPeer implements ServerInterceptor {
+    static final PeerLimits LIMITS = new PeerLimits(1 << 20, 8 << 20);
+    static final long CLUSTER_MILLIS = 1_234_567;
+
+    /** @param loop at which its stream ends */
+    record Arrival(int loop, PeerRequest request, Consumer<PeerReply> answer) {}
+
+    final NettyEventLoop first;
+    final String address;
+    volatile boolean routesPings = true;
+    /** Its answers are lost, and its connections stay open. */
+    volatile boolean cutOff;
+    /** Only the second loop greets nobody, as if it hung. */
+    volatile boolean secondLoopIsMute;
+    /** Its answers say that a long request is arriving. */
+    volatile boolean receiving;
+
+    private final int port = FreePorts.next();
+    private final LinkedBlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
+    private final List<Server> servers = new ArrayList<>();
+    private final List<PeerGrpcService> services = new ArrayList<>();
+    private volatile int share = 100;
+
+    TwoLoopPeer(Consumer<Throwable> defects) {
+        this.first = new NettyEventLoop("n2", defects);
+        this.address = "127.0.0.1:" + port;
+        first.addSiblings(1);
+    }
+
+    void start() throws IOException {
+        SharedPort shared = new SharedPort();
+        for (NettyEventLoop loop : List.of(first.siblings().get(1), first)) {
+            ServerContext context = TestContext.of(loop, new LoopMetrics());
+            PeerGrpcService service = new PeerGrpcService(
+                    context,
+                    LIMITS,
+                    PeerFixture.identity(N2),
+                    (from, request, timeout, answer) -> arrivals.add(
+                            new Arrival(loop.index(), request, reply -> loop.execute(() -> answer.accept(reply)))),
+                    (from, ring) -> {},
+                    new PeerGrpcService.AnswerHeader(() -> 0, () -> share, () -> CLUSTER_MILLIS),
+                    Optional.empty());
+            services.add(service);
+            servers.add(Listening.builder(Port.PEER, new Address("127.0.0.1", port), loop, context.security())
+                    .channelFactory(shared.listenerOf(loop))
+                    .addService(service)
+                    .intercept(this)
+                    .build()
+                    .start());
+        }
+    }
+
+    /** Resets its connections. */
+    void kill() throws InterruptedException {
+        servers.forEach(Server::shutdownNow);
+        for (Server server : servers) {
+            server.awaitTermination();
+        }
+        servers.clear();
+        services.clear();
+    }
+
+    Arrival next() throws InterruptedException {
+        return arrivals.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Sends a message on each stream at once. */
+    void announce(int percent) {
+        share = percent;
+        services.forEach(service -> service.context.loop().execute(service::shareChanged));
+    }
+
+    boolean hasStreamOfSecondLoop() throws Exception {
+        PeerGrpcService service = services.get(0);
+        return service.context.loop().ask(Patience.LIMIT, () -> service.streamOf(PeerFixture.N1, 1) != null);
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        ServerCall<Q, A> changed = new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendMessage(A message) {
+                AnswerBatch batch = (AnswerBatch) message;
+                batch.receiving = receiving;
+                if (batch.greeting != null && !routesPings) {
+                    batch.greeting =
+                            batch.greeting.toBuilder().clearRoutesPings().build();
+                }
+                if (!cutOff && !(secondLoopIsMute && !first.isCurrent())) {
+                    super.sendMessage(message);
+                }
+            }
+        };
+        return next.startCall(changed, headers);
+    }
+}
