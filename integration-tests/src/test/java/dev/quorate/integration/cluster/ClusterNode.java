@@ -62,6 +62,7 @@ public final class ClusterNode {
     private final int adminPort = FreePorts.next();
     private List<String> launcher = List.of();
     private String release = Programs.THIS_RELEASE;
+    private boolean collectsQuickly;
     private volatile @Nullable NodeRun run;
     private @Nullable Pauser pauser;
     private @Nullable Path authority;
@@ -141,6 +142,12 @@ public final class ClusterNode {
         release = classPath;
     }
 
+    /** Later starts run this release, and collect deleted keys within seconds. A stop is then a crash. */
+    public void collectQuickly() {
+        requireProcess("a quick collection");
+        collectsQuickly = true;
+    }
+
     /** Later starts are in this JVM. After its kill, a node needs no process any more. */
     public void moveIntoThisJvm() {
         isProcess = false;
@@ -169,7 +176,10 @@ public final class ClusterNode {
     private List<String> command() {
         List<String> command = new ArrayList<>(launcher);
         command.addAll(
-                Programs.kvnodeOf(release, "run", "--config", configuration().toString()));
+                collectsQuickly
+                        ? Programs.quicklyCollectingKvnode(configuration())
+                        : Programs.kvnodeOf(
+                                release, "run", "--config", configuration().toString()));
         return command;
     }
 

@@ -76,6 +76,17 @@ public final class Programs {
         return server(classPath, KVNODE, ClassArchive.flagsFor(classPath), arguments);
     }
 
+    /** A node of this release that collects deleted keys within seconds. Its main class is one of the tests. */
+    public static List<String> quicklyCollectingKvnode(Path configuration) {
+        return server(
+                THIS_RELEASE
+                        + File.pathSeparator
+                        + Path.of("target/test-classes").toAbsolutePath(),
+                "dev.quorate.server.app.QuicklyCollectingNode",
+                ClassArchive.flagsFor(THIS_RELEASE),
+                configuration.toString());
+    }
+
     public static List<String> server(String classPath, String main, List<String> moreFlags, String... arguments) {
         List<String> flags = new ArrayList<>(List.of(
                 "-Xmx160m",
