@@ -69,6 +69,7 @@ public record NodeEnvironment(
         PeerCalls peers = new PeerCalls(transport, timers, time, metrics);
         CurrentRing ring = new CurrentRing(first);
         peers.exclude(peer -> ring.state().isVacant(peer));
+        ring.onChange((before, now) -> peers.forget(now::isGone));
         return new NodeContext(self, ring, storage, peers, time, loop, timers, random, metrics);
     }
 }

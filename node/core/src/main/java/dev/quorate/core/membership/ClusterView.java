@@ -7,6 +7,7 @@ import dev.quorate.core.peer.Heartbeat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,12 +92,17 @@ final class ClusterView {
         return heartbeatGrew ? ViewChange.HEARTBEAT_GREW : ViewChange.NOTHING;
     }
 
-    GossipDigest digest() {
-        long[] since = new long[nodes.length];
-        for (int i = 0; i < nodes.length; i++) {
-            since[i] = announcements[i].since();
+    /** @param indexes ascending. The receiver takes a member that is left out for one of which this node knows nothing */
+    GossipDigest digest(int[] indexes) {
+        int[] listed = new int[indexes.length];
+        long[] beats = new long[indexes.length];
+        long[] since = new long[indexes.length];
+        for (int i = 0; i < indexes.length; i++) {
+            listed[i] = nodes[indexes[i]];
+            beats[i] = heartbeats[indexes[i]];
+            since[i] = announcements[indexes[i]].since();
         }
-        return new GossipDigest(nodes, heartbeats.clone(), since);
+        return new GossipDigest(listed, beats, since);
     }
 
     /** Whether the other node's heartbeat alone would bring this view up to date. */
@@ -141,6 +147,6 @@ final class ClusterView {
 
     @Override
     public String toString() {
-        return digest().toString();
+        return digest(IntStream.range(0, nodes.length).toArray()).toString();
     }
 }

@@ -59,7 +59,6 @@ final class FailureDetector {
     private boolean accusersChanged;
     private int probesInFlight;
     private int doubt;
-    private int first;
     private final Metrics.Counter probes;
     private final Metrics.Counter accusationsMade;
     private final Metrics.Counter badConnections;
@@ -132,8 +131,8 @@ final class FailureDetector {
 
     private long count(Verdict verdict) {
         long count = 0;
-        for (int i = 0; i < members.size(); i++) {
-            if (i != members.self() && members.isPresent(i) && verdict(i) == verdict) {
+        for (int i : members.present()) {
+            if (i != members.self() && verdict(i) == verdict) {
                 count++;
             }
         }
@@ -147,32 +146,40 @@ final class FailureDetector {
             // Heartbeats received meanwhile are still unread, so this time does not count as silence.
             lateRounds.increment();
             doubt = Math.min(MAX_DOUBT, doubt + 1);
-            for (int i = 0; i < grewAtNanos.length; i++) {
+            for (int i : members.present()) {
                 // Not later than now: otherwise a member that then falls silent would be suspected too late.
                 grewAtNanos[i] = Math.min(nowNanos, grewAtNanos[i] + lateNanos);
             }
             return;
         }
         long limit = config.suspectAfter().toNanos() * (1 + doubt);
-        // Each round begins with another member, or the first few would take all the probes.
-        first = first + 1 < members.size() ? first + 1 : 0;
+        List<Integer> due = new ArrayList<>(0);
         TreeMap<Integer, List<Integer>> accused = accusers();
-        for (int k = 0; k < members.size(); k++) {
-            int i = first + k < members.size() ? first + k : first + k - members.size();
-            if (i == members.self() || !members.isPresent(i)) {
+        for (int i : members.present()) {
+            if (i == members.self()) {
                 continue;
             }
             boolean suspect = nowNanos - grewAtNanos[i] > limit;
             if (suspect || judged[i] != Verdict.ALIVE) {
-                watch(i, suspect, nowNanos);
+                watch(i);
+                if (needsProbe(i, suspect, nowNanos)) {
+                    due.add(i);
+                }
             }
             if (judged[i] != Verdict.ALIVE || !accused.isEmpty() && accused.containsKey(i)) {
                 judge(i);
             }
         }
+        while (!due.isEmpty() && probesInFlight < MAX_PROBES) {
+            // If not all get a probe, each node has to choose others, or a lost zone would be found a few members at a
+            // time.
+            boolean allFit = due.size() <= MAX_PROBES - probesInFlight;
+            int index = due.remove(allFit ? 0 : node.random().nextInt(due.size()));
+            new Probe(index, nowNanos - grewAtNanos[index] > limit).begin();
+        }
     }
 
-    private void watch(int index, boolean suspect, long nowNanos) {
+    private void watch(int index) {
         if (stops(index)) {
             own.withdraw(members.id(index));
             return;
@@ -181,12 +188,13 @@ final class FailureDetector {
             unreachable[index] = false;
             judge(index);
         }
+    }
+
+    private boolean needsProbe(int index, boolean suspect, long nowNanos) {
         boolean worthIt = suspect || judged[index] != Verdict.ALIVE;
         boolean due = nowNanos - probeAgainAtNanos[index] >= 0
                 || unconnected.get(index) && node.peers().connected(members.id(index));
-        if (worthIt && !probing[index] && due && probesInFlight < MAX_PROBES) {
-            new Probe(index, suspect).begin();
-        }
+        return worthIt && due && !probing[index] && !stops(index);
     }
 
     private boolean stops(int index) {
@@ -279,7 +287,7 @@ final class FailureDetector {
         if (accusersChanged) {
             accusersChanged = false;
             accusers.clear();
-            for (int i = 0; i < members.size(); i++) {
+            for (int i : members.present()) {
                 for (Accusation accusation : view.announcement(i).accusations()) {
                     int accused = members.indexOf(accusation.accused());
                     if (accused >= 0) {
@@ -416,12 +424,12 @@ final class FailureDetector {
             List<Integer> near = new ArrayList<>();
             List<Integer> far = new ArrayList<>();
             int wanted = config.relays();
-            int start = node.random().nextInt(members.size());
-            for (int k = 0; k < members.size() && far.size() < wanted; k++) {
-                int i = (start + k) % members.size();
+            for (int i : members.presentFromRandom(node.random())) {
+                if (far.size() == wanted) {
+                    break;
+                }
                 boolean possible = i != members.self()
                         && i != index
-                        && members.isPresent(i)
                         && judged[i] == Verdict.ALIVE
                         && node.peers().answering(members.id(i));
                 if (possible) {

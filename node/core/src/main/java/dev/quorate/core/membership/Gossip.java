@@ -132,12 +132,12 @@ final class Gossip {
 
     /** Picks a random member, the second time preferably in another rack. */
     private int pick(IntPredicate wanted, int first) {
-        int size = members.size();
+        int[] present = members.present();
         int fallback = -1;
         // More tries than a small ring has members; in a large one the first tries succeed.
         for (int i = 0; i < 24; i++) {
-            int index = node.random().nextInt(size);
-            boolean possible = index != members.self() && index != first && members.isPresent(index);
+            int index = present[node.random().nextInt(present.length)];
+            boolean possible = index != members.self() && index != first;
             if (!possible || exchanging[index] || !wanted.test(index)) {
                 continue;
             }
@@ -156,7 +156,7 @@ final class Gossip {
         }
         exchanging[index] = true;
         exchanges.increment();
-        PeerRequest.GossipRound gossip = new PeerRequest.GossipRound(view.digest());
+        PeerRequest.GossipRound gossip = new PeerRequest.GossipRound(view.digest(members.presentAndSelf()));
         node.peers().call(peer, gossip, config.interval(), new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {
@@ -190,8 +190,8 @@ final class Gossip {
      */
     void askAboutSelf(Runnable done) {
         TreeSet<NodeId> asked = new TreeSet<>();
-        for (int i = 0; i < members.size(); i++) {
-            if (i != members.self() && members.isPresent(i) && node.peers().reachable(members.id(i))) {
+        for (int i : members.present()) {
+            if (i != members.self() && node.peers().reachable(members.id(i))) {
                 asked.add(members.id(i));
             }
         }
@@ -245,10 +245,10 @@ final class Gossip {
         List<GossipNews.Item> news = new ArrayList<>();
         List<NodeId> wanted = new ArrayList<>();
         int at = 0;
-        for (int i = 0; i < members.size(); i++) {
+        for (int i : members.presentAndSelf()) {
             int number = members.numbers()[i];
             while (at < theirs.size() && theirs.node(at) < number) {
-                // A member of theirs that is not in this node's ring.
+                // A node that has left, or that is not in this node's ring yet.
                 at++;
             }
             boolean listed = at < theirs.size() && theirs.node(at) == number;

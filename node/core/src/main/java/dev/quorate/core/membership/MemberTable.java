@@ -3,16 +3,19 @@ package dev.quorate.core.membership;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Member;
+import dev.quorate.core.runtime.RandomSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * The members by position, in order of node number, with the hosts and racks that they share. A joining node has a
  * higher number than all before it, so positions are stable while the process runs: a member that left keeps its
- * position and is marked absent.
+ * position and is marked absent. With autoscaling, most positions may be absent, so regular work and random choices go
+ * by {@link #present}.
  */
 final class MemberTable {
     private final NodeId selfId;
@@ -21,8 +24,8 @@ final class MemberTable {
     private int[] hostOf = new int[0];
     private int[] rackOf = new int[0];
     private int[] sourcesNeeded = new int[0];
-    private boolean[] present = new boolean[0];
-    private int presentCount;
+    private boolean[] isPresent = new boolean[0];
+    private int[] present = new int[0];
     private int self;
 
     MemberTable(NodeId self, List<Member> members) {
@@ -45,15 +48,15 @@ final class MemberTable {
             }
         }
         int size = ids.size();
-        present = new boolean[size];
-        presentCount = sorted.size();
+        isPresent = new boolean[size];
+        present = sorted.stream().mapToInt(member -> indexOf(member.id())).toArray();
         hostOf = Arrays.copyOf(hostOf, size);
         rackOf = Arrays.copyOf(rackOf, size);
         Map<String, Integer> hosts = new TreeMap<>();
         Map<String, Integer> racks = new TreeMap<>();
         for (Member member : sorted) {
             int index = indexOf(member.id());
-            present[index] = true;
+            isPresent[index] = true;
             hostOf[index] = first(hosts, member.datacenter(), member.host(), index);
             rackOf[index] = first(racks, member.datacenter(), member.rack(), index);
         }
@@ -61,10 +64,10 @@ final class MemberTable {
         this.sourcesNeeded = new int[size];
         int[] onHost = new int[size];
         for (int i = 0; i < size; i++) {
-            onHost[hostOf[i]] += present[i] ? 1 : 0;
+            onHost[hostOf[i]] += isPresent[i] ? 1 : 0;
         }
         for (int i = 0; i < size; i++) {
-            int others = onHost[hostOf[i]] == 1 && present[i] ? hosts.size() - 1 : hosts.size();
+            int others = onHost[hostOf[i]] == 1 && isPresent[i] ? hosts.size() - 1 : hosts.size();
             sourcesNeeded[i] = Math.min(2, others);
         }
     }
@@ -82,11 +85,29 @@ final class MemberTable {
 
     /** Whether the node at this position is a member now. */
     boolean isPresent(int index) {
-        return present[index];
+        return isPresent[index];
     }
 
-    int presentCount() {
-        return presentCount;
+    /** The positions of the present members, ascending. Shared: read only. */
+    int[] present() {
+        return present;
+    }
+
+    /** The same, from a random one on and around the end, so that nodes which take the first few take different ones. */
+    int[] presentFromRandom(RandomSource random) {
+        int start = random.nextInt(present.length);
+        int[] rotated = new int[present.length];
+        Arrays.setAll(rotated, i -> present[(start + i) % present.length]);
+        return rotated;
+    }
+
+    /** The present members and this node, ascending. A node that has left still gossips about itself with those that do not know that yet. */
+    int[] presentAndSelf() {
+        return isPresent[self]
+                ? present
+                : IntStream.concat(Arrays.stream(present), IntStream.of(self))
+                        .sorted()
+                        .toArray();
     }
 
     int self() {

@@ -223,11 +223,11 @@ public final class Membership implements PeerCalls.Verdicts {
     /** Announces that this node is about to stop, so that requests go elsewhere before its streams end. */
     public void shutDown() {
         own.shutDown();
-        int start = node.random().nextInt(members.size());
         int sent = 0;
-        for (int k = 0; k < members.size() && sent < GOODBYES_AT_ONCE; k++) {
-            int index = (start + k) % members.size();
-            if (index != members.self() && node.peers().answering(members.id(index))) {
+        for (int index : members.presentFromRandom(node.random())) {
+            if (sent < GOODBYES_AT_ONCE
+                    && index != members.self()
+                    && node.peers().answering(members.id(index))) {
                 goodbyesUnderWay++;
                 gossip.tell(index, List.of(members.self()), () -> goodbyesUnderWay--);
                 sent++;
@@ -262,11 +262,8 @@ public final class Membership implements PeerCalls.Verdicts {
 
     /** All members as this node sees them, itself included, by number. */
     public List<MemberView> members() {
-        List<MemberView> views = new ArrayList<>(members.size());
-        for (int i = 0; i < members.size(); i++) {
-            if (!members.isPresent(i)) {
-                continue;
-            }
+        List<MemberView> views = new ArrayList<>(members.present().length);
+        for (int i : members.present()) {
             boolean heardOf = view.heartbeat(i) != Heartbeat.NEVER;
             boolean self = i == members.self();
             views.add(new MemberView(

@@ -141,6 +141,11 @@ public final class PeerCalls {
         isVacant = vacant;
     }
 
+    /** Drops what is known of nodes that are no members any more. One that is still connected may still get requests, and stays until a later call. */
+    public void forget(Predicate<NodeId> gone) {
+        health.forget(peer -> gone.test(peer) && !transport.reachable(peer));
+    }
+
     /** Lets the failure detector decide as well whether a peer is reachable. */
     public void consult(Verdicts others) {
         verdicts = others;

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,6 +117,12 @@ final class PeerHealth {
             peers.put(id, peer);
         }
         return peer;
+    }
+
+    /** Drops the state of these peers. A silent one would otherwise be watched, and counted as silent, for ever. */
+    void forget(Predicate<NodeId> gone) {
+        peers.keySet().removeIf(gone);
+        watched.removeIf(peer -> gone.test(peer.id));
     }
 
     boolean silent(NodeId id) {

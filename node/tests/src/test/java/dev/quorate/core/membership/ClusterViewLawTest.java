@@ -108,7 +108,7 @@ class ClusterViewLawTest {
             ClusterView answers = anyView(random, histories);
             ClusterView both = merged(asks, answers);
 
-            GossipDigest digest = asks.digest();
+            GossipDigest digest = asks.digest(new int[] {0, 1, 2, 3});
             List<GossipNews.Item> news = new ArrayList<>();
             List<Integer> wanted = new ArrayList<>();
             for (int i = 0; i < NODES.length; i++) {

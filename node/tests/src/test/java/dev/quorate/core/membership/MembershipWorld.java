@@ -3,8 +3,12 @@ package dev.quorate.core.membership;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.simulation.world.PartialCore;
@@ -14,6 +18,7 @@ import dev.quorate.simulation.world.Testbed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Members that only run failure detection. */
 final class MembershipWorld extends Testbed<MembershipWorld.Node> {
@@ -42,6 +47,14 @@ final class MembershipWorld extends Testbed<MembershipWorld.Node> {
             return membership;
         }
 
+        void learnRing() {
+            core.ring().adopt(ring);
+        }
+
+        PeerCalls peers() {
+            return core.peers();
+        }
+
         void seesBusyLineTo(int other) {
             core.peers().onLineBusy(new NodeId(other));
         }
@@ -62,7 +75,7 @@ final class MembershipWorld extends Testbed<MembershipWorld.Node> {
         }
     }
 
-    private final RingState ring;
+    private RingState ring;
 
     /** @param hosts the host of each member, from the first on; the others have a host of their own */
     MembershipWorld(long seed, int size, String... hosts) {
@@ -75,6 +88,21 @@ final class MembershipWorld extends Testbed<MembershipWorld.Node> {
         }
         this.ring = RingState.of(SlotAllocator.initial(members, Math.min(3, size), 3));
         members.forEach(member -> add(new Node(member.id())));
+    }
+
+    /** Commits a ring that gives these nodes that status. No node learns of it. */
+    void commit(NodeStatus status, IntStream numbers) {
+        RingEdit edit = ring.edit();
+        numbers.mapToObj(number -> new Member(new NodeId(number), 1, "dc", "rack", "h" + number))
+                .forEach(member -> edit.node(new NodeEntry(member, "", "", "", "", status)));
+        ring = edit.build();
+    }
+
+    /** Admits a node that owns no slots, and starts it. */
+    Node join(int number) {
+        commit(NodeStatus.JOINING, IntStream.of(number));
+        nodes().forEach(Node::learnRing);
+        return add(new Node(new NodeId(number)));
     }
 
     /** The process ends, and another one begins with that start number. */
