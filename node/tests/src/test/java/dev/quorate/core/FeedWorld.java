@@ -69,11 +69,16 @@ final class FeedWorld {
     private final long foundedHybridTime;
 
     FeedWorld() {
-        List<Member> members = CoreNode.members(5);
+        this(4);
+    }
+
+    /** With so many members instead of four. */
+    FeedWorld(int size) {
+        List<Member> members = CoreNode.members(size + 1);
         cluster = new ManualCluster(
                 RingState.of(
-                        SlotAllocator.initial(members.subList(0, 4), 3, 3),
-                        members.subList(4, 5),
+                        SlotAllocator.initial(members.subList(0, size), 3, size <= 8 ? 3 : 5),
+                        members.subList(size, size + 1),
                         Feature.LATEST_LEVEL),
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 new AntiEntropyConfig(true, NEVER, SOON, SOON, TIMEOUT, 4, 50_000, 32L << 20, NEVER),
@@ -87,7 +92,7 @@ final class FeedWorld {
         b = cluster.node(owners.get(1));
         c = cluster.node(owners.get(2));
         d = cluster.node(ClientCalls.outsider(cluster, KEY));
-        e = cluster.node(5);
+        e = cluster.node(size + 1);
         foundedHybridTime = replica(a).hybridClock().last();
         setRetention(RETENTION_SECONDS);
         pass(3);
@@ -206,10 +211,14 @@ final class FeedWorld {
     }
 
     CompletableFuture<Result<ChangesAnswer>> ask(Duration wait) {
+        return ask(wait, TIMEOUT);
+    }
+
+    CompletableFuture<Result<ChangesAnswer>> ask(Duration wait, Duration timeout) {
         ClientChanges request =
                 new ClientChanges(Bucket.DEFAULT_NAME, Bytes.utf8(prefix), firstHash, KeyHash.HIGHEST, cursor, wait);
         CompletableFuture<Result<ChangesAnswer>> result =
-                d.core().router().changes(request, TIMEOUT).toCompletableFuture();
+                d.core().router().changes(request, timeout).toCompletableFuture();
         cluster.deliver();
         return result;
     }

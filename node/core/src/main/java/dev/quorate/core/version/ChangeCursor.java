@@ -10,13 +10,28 @@ import java.util.SortedMap;
  * @param ring the packed version of the ring whose members it lists
  * @param horizonSeconds since 2020; everything that was stored before has been delivered (X6)
  * @param caughtUpMillis the wall time at which it reached the end of the logs; 0 if it has not
+ * @param idleMillis for how long before that it had met no change, up to {@link #MAX_IDLE_MILLIS}
  */
 public record ChangeCursor(
-        long sinceRing, long ring, int horizonSeconds, long caughtUpMillis, SortedMap<NodeId, LogPosition> positions) {
+        long sinceRing,
+        long ring,
+        int horizonSeconds,
+        long caughtUpMillis,
+        int idleMillis,
+        SortedMap<NodeId, LogPosition> positions) {
+    public static final int MAX_IDLE_MILLIS = Short.MAX_VALUE;
+
     /** The entries of that log up to this stamp have been delivered. */
     public record LogPosition(long logId, long stamp) {
         /** No log has the id 0. */
         public static final LogPosition UNKNOWN = new LogPosition(0, 0);
+    }
+
+    /** The idle time of the next cursor, if a round at that wall time finds no change. */
+    public int idleMillisAt(long wallMillis) {
+        return caughtUpMillis == 0
+                ? 0
+                : (int) Math.min(MAX_IDLE_MILLIS, idleMillis + Math.max(0, wallMillis - caughtUpMillis));
     }
 
     public LogPosition positionAt(NodeId member) {

@@ -15,11 +15,16 @@ import org.jspecify.annotations.Nullable;
  * Converts a {@link ChangeCursor} to the signed bytes that its consumer keeps. Immutable.
  *
  * <pre>
- * u8 version = 1 | varint since ring, ring, horizon, caught up | { varint node, u64 log id, u64 stamp } | 16 bytes of signature
+ * u8 version = 1 | varint since ring, ring, horizon, pace | { varint node, u64 log id, u64 stamp } | 16 bytes of signature
  * </pre>
+ *
+ * <p>The pace has the time of catching up in its low 48 bits, and the idle time above them. Releases up to 1.3.0 read all of it as that time. One in the
+ * future makes them wait for their usual interval.
  */
 public final class CursorToken {
     private static final int VERSION = 1;
+    private static final int TIME_BITS = 48;
+    private static final long TIME_MASK = (1L << TIME_BITS) - 1;
 
     private final SipHash signer;
 
@@ -35,7 +40,7 @@ public final class CursorToken {
         out.varint(cursor.sinceRing());
         out.varint(cursor.ring());
         out.varint(cursor.horizonSeconds());
-        out.varint(cursor.caughtUpMillis());
+        out.varint((long) cursor.idleMillis() << TIME_BITS | (cursor.caughtUpMillis() & TIME_MASK));
         cursor.positions().forEach((member, position) -> {
             out.varint(member.number());
             out.fixed64(position.logId());
@@ -56,7 +61,12 @@ public final class CursorToken {
         if (!signed(filters, body).equals(token) || in.varint() != VERSION) {
             return null;
         }
-        return new ChangeCursor(in.varint(), in.varint(), (int) in.varint(), in.varint(), positions(in));
+        long sinceRing = in.varint();
+        long ring = in.varint();
+        int horizonSeconds = (int) in.varint();
+        long pace = in.varint();
+        return new ChangeCursor(
+                sinceRing, ring, horizonSeconds, pace & TIME_MASK, (int) (pace >>> TIME_BITS), positions(in));
     }
 
     private static SortedMap<NodeId, ChangeCursor.LogPosition> positions(ByteReader in) {

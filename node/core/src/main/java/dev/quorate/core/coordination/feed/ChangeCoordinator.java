@@ -21,7 +21,9 @@ import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.CursorToken;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeCoordinator {
     /** Between two rounds that reach the end of the logs. A write that is on its way during a round is listed by the next one too, so closer rounds would repeat many keys. */
     private static final Duration POLL = Duration.ofMillis(100);
+
+    /** A round asks every member, so an idle feed waits this long for each of them, and costs about as much in a cluster of any size. */
+    private static final Duration IDLE_POLL_PER_MEMBER = Duration.ofMillis(10);
+
+    private static final Duration MAX_IDLE_POLL = Duration.ofSeconds(1);
 
     private static final int MAX_CALLS = 256;
 
@@ -49,6 +56,8 @@ public final class ChangeCoordinator {
     private final Metrics.Counter events;
     private final Metrics.Counter expired;
     private final Metrics.Counter refused;
+    // The calls that wait for their next round; at most MAX_CALLS.
+    private final Set<FeedCall> pausing = new LinkedHashSet<>();
     private int calls;
     private boolean stopping;
 
@@ -93,9 +102,18 @@ public final class ChangeCoordinator {
         }
     }
 
-    /** The node is about to stop, so calls end after their next round. */
+    /** The node is about to stop, so calls make their next round now, and end after it. */
     public void stopWaiting() {
         stopping = true;
+        List.copyOf(pausing).forEach(FeedCall::endPause);
+    }
+
+    /** The interval is at most half of the idle time, so that a short gap between two changes does not hold up a busy consumer. */
+    private Duration intervalAfter(int idleMillis) {
+        Duration forMembers =
+                IDLE_POLL_PER_MEMBER.multipliedBy(node.table().members().size());
+        Duration idle = Collections.min(List.of(Duration.ofMillis(idleMillis / 2), forMembers, MAX_IDLE_POLL));
+        return Collections.max(List.of(POLL, idle));
     }
 
     static Failure cursorExpired(String cause) {
@@ -144,17 +162,31 @@ public final class ChangeCoordinator {
             if (pause.isZero()) {
                 round();
             } else {
-                node.loop().after(pause, this::round);
+                roundAfter(pause);
             }
         }
 
+        /** What is left of the interval since the cursor's last round, and no more than is left of the call's wait. */
         private Duration pause() {
-            Duration rest = cursor == null
-                    ? Duration.ZERO
-                    : POLL.minusMillis(node.clock().wallMillis() - cursor.caughtUpMillis());
+            if (cursor == null) {
+                return Duration.ZERO;
+            }
+            Duration interval = intervalAfter(cursor.idleMillis());
+            Duration rest = interval.minusMillis(node.clock().wallMillis() - cursor.caughtUpMillis());
             return rest.isNegative()
                     ? Duration.ZERO
-                    : Collections.min(List.of(rest, POLL, node.timeUntil(waitEndNanos)));
+                    : Collections.min(List.of(rest, interval, node.timeUntil(waitEndNanos)));
+        }
+
+        private void roundAfter(Duration pause) {
+            pausing.add(this);
+            node.loop().after(pause, this::endPause);
+        }
+
+        void endPause() {
+            if (pausing.remove(this)) {
+                round();
+            }
         }
 
         private void round() {
@@ -212,7 +244,7 @@ public final class ChangeCoordinator {
             if (page.keys().isEmpty()
                     && !stopping
                     && !node.timeUntil(waitEndNanos).isZero()) {
-                node.loop().after(pause(), this::round);
+                roundAfter(pause());
                 return;
             }
             pages.increment();
@@ -232,7 +264,7 @@ public final class ChangeCoordinator {
                     && !stopping
                     && retries++ < MAX_RETRIES
                     && node.timeUntil(halfTimeNanos).compareTo(POLL) > 0) {
-                node.loop().after(POLL, this::round);
+                roundAfter(POLL);
                 return;
             }
             if (failure.kind() == Failure.Kind.CURSOR_EXPIRED) {

@@ -295,6 +295,7 @@ final class ChangeRound {
                 ring,
                 cursor == null || complete ? beganSeconds : cursor.horizonSeconds(),
                 caughtUp ? beganMillis : 0,
+                cursor != null && caughtUp && delivered.isEmpty() ? cursor.idleMillisAt(beganMillis) : 0,
                 positions);
         finish(Result.of(new RoundPage(List.copyOf(delivered.values()), next, complete, caughtUp, absent)));
     }
