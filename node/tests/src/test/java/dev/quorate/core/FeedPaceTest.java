@@ -69,6 +69,19 @@ class FeedPaceTest {
     }
 
     @Test
+    void callsThatWaitForOneIntervalMakeOneRoundEach() {
+        idleFeedOf(MANY);
+        for (int calls = 0; calls < 3; calls++) {
+            pass(1);
+            var call = ask(300);
+            pass(300);
+            assertThat(take(call)).isZero();
+        }
+
+        assertThat(rounds).isEqualTo(3);
+    }
+
+    @Test
     void aWaitEndsInTimeAndWithTheChangesMadeDuringIt() {
         idleFeedOf(MANY);
         var call = ask(150);

@@ -173,9 +173,14 @@ public final class ChangeCoordinator {
             }
             Duration interval = intervalAfter(cursor.idleMillis());
             Duration rest = interval.minusMillis(node.clock().wallMillis() - cursor.caughtUpMillis());
-            return rest.isNegative()
-                    ? Duration.ZERO
-                    : Collections.min(List.of(rest, interval, node.timeUntil(waitEndNanos)));
+            if (rest.isNegative()) {
+                return Duration.ZERO;
+            }
+            Duration due = Collections.min(List.of(rest, interval));
+            Duration left = node.timeUntil(waitEndNanos);
+            // The end of the wait has a round anyway, which also serves for an idle one that is due just before it.
+            Duration slack = interval.minus(POLL).dividedBy(10);
+            return due.plus(slack).compareTo(left) >= 0 ? left : due;
         }
 
         private void roundAfter(Duration pause) {
