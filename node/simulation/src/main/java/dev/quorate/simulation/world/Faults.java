@@ -286,17 +286,10 @@ final class Faults {
         victim.draining = process;
         calendar.later(fault, () -> {
             if (victim.machine.process() == process) {
-                stopInGoodOrder(process);
+                room.stopDrained(process);
                 crash(victim.machine, fault, 1, victim.machine.freshBoot());
             }
         });
-    }
-
-    private void stopInGoodOrder(SimProcess process) {
-        process.loop()
-                .siblings()
-                .forEach(loop -> loop.run(() -> process.shard().collector().stop()));
-        room.stop(process);
     }
 
     private void pause(@Nullable SimProcess process, Fault fault) {
@@ -585,7 +578,7 @@ final class Faults {
                     room.start(machine);
                 }
             } else if (victim.draining == process) {
-                stopInGoodOrder(process);
+                room.stopDrained(process);
                 network.disconnect(process, false);
                 room.start(machine);
             } else {

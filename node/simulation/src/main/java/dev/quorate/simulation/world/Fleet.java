@@ -68,6 +68,14 @@ public final class Fleet {
                 new SimWorld(spec.setup().seed()), List.of(spec), LinkSpec.NONE, cluster -> List.of(), subject);
     }
 
+    /** One cluster with these settings. */
+    static Fleet of(SimWorld world, NodeSettings settings) {
+        Fleet fleet = new Fleet(world, LinkSpec.NONE);
+        fleet.clusters.add(
+                new SimCluster(world, settings, new Subject(), fleet.lines, fleet.metrics, fleet.situations));
+        return fleet;
+    }
+
     public SimWorld world() {
         return world;
     }

@@ -262,6 +262,14 @@ public final class MachineRoom {
         process.storage().close();
     }
 
+    /** As {@link #stop}, after the last step of a server that has drained. */
+    void stopDrained(SimProcess process) {
+        process.loop()
+                .siblings()
+                .forEach(loop -> loop.run(() -> process.shard().collector().stop()));
+        stop(process);
+    }
+
     /** Ends the process; its peers notice this soon, or with {@code silently} only by keepalive. */
     void end(SimMachine machine, double keptShare, boolean silently) {
         SimProcess process = machine.process();

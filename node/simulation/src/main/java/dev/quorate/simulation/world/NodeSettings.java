@@ -4,6 +4,7 @@ import dev.quorate.core.NodeConfig;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.membership.MembershipConfig;
+import dev.quorate.core.membership.Timekeeper;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
@@ -47,6 +48,7 @@ public final class NodeSettings {
     private final ReplicationConfig replication;
     private final MembershipConfig membership;
     private final AntiEntropyConfig antiEntropy;
+    private final HintConfig handoff;
     private final TransferConfig transfer;
     private final Duration ringPatience;
     private final LifecycleConfig lifecycle;
@@ -112,11 +114,31 @@ public final class NodeSettings {
         this.membership = hasty(setup.random("membership", 0));
         this.antiEntropy = exchanges(deployment.collects()
                 || spec.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
+        this.handoff = HANDOFF;
         this.transfer = Objects.requireNonNullElseGet(spec.tuning().transfer(), this::handOvers);
         this.ringPatience = Duration.ofMillis(setup.random("ring patience", 0).between(0, 3_000));
         this.lifecycle = deployment.collects()
                 ? quickCollection(ofFirstCluster.random("collection", 0))
                 : LifecycleConfig.DEFAULTS;
+    }
+
+    /** The defaults of a server, except for the times of collection. The seed chooses only the secrets. */
+    NodeSettings(SimWorld world, ClusterSpec spec, RingState genesis, Bucket only, LifecycleConfig lifecycle) {
+        this.spec = spec;
+        this.setup = spec.setup();
+        this.deployment = spec.deployment();
+        this.hashSeed = bytes(world.random("hash seed", 0), 16);
+        this.clusterKey = bytes(world.random("cluster key", 0), 32);
+        this.genesis = genesis;
+        this.mostLoops = spec.mostLoops();
+        this.buckets = List.of(only);
+        this.replication = ReplicationConfig.DEFAULTS;
+        this.membership = MembershipConfig.DEFAULTS;
+        this.antiEntropy = AntiEntropyConfig.DEFAULTS;
+        this.handoff = HintConfig.DEFAULTS;
+        this.transfer = TransferConfig.DEFAULTS;
+        this.ringPatience = Timekeeper.PATIENCE;
+        this.lifecycle = lifecycle;
     }
 
     /** @param admitted the ring with which the node took the place of a lost disk; null for a founder */
@@ -131,7 +153,7 @@ public final class NodeSettings {
                 replication,
                 membership,
                 antiEntropy,
-                HANDOFF,
+                handoff,
                 transfer,
                 spec.tuning().links(),
                 ringPatience,

@@ -69,6 +69,10 @@ public final class SimCluster implements FaultyPaths.Host {
         return room.observer();
     }
 
+    MachineRoom room() {
+        return room;
+    }
+
     public int number() {
         return settings.spec().number();
     }
