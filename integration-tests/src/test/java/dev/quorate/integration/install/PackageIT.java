@@ -158,6 +158,7 @@ final class PackageIT {
         assertThat(kvctl("bench", "--key-count", "10", "--warm-up", "1ms", "--duration", "2s"))
                 .startsWith("throughput");
         assertThat(kvctl("sim", "gossip", "--nodes", "3", "--loss", "0")).startsWith("nodes");
+        assertThat(kvctl("sim", "scale", "--nodes", "4", "--slots", "64")).contains("GossipRound");
     }
 
     @Test

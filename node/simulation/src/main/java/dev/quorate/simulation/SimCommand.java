@@ -29,6 +29,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         subcommands = {
             GossipCommand.class,
+            ScaleCommand.class,
             SimCommand.OfLinks.class,
             SimCommand.OfLifecycle.class,
             SimCommand.OfGrowth.class,

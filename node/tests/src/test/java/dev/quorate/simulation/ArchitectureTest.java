@@ -74,6 +74,7 @@ class ArchitectureTest {
     private static boolean isCommand(JavaClass type) {
         return isOrIsIn(type, SimCommand.class)
                 || isOrIsIn(type, GossipCommand.class)
+                || isOrIsIn(type, ScaleCommand.class)
                 || isOrIsIn(type, SweepCommand.class);
     }
 
