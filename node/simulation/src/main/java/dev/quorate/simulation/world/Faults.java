@@ -291,7 +291,7 @@ final class Faults {
         victim.draining = process;
         calendar.later(fault, () -> {
             if (victim.machine.process() == process) {
-                stopInGoodOrder(process);
+                room.stopDrained(process);
                 crash(victim.machine, fault, 1, victim.machine.freshBoot());
             }
         });
@@ -309,18 +309,11 @@ final class Faults {
         calendar.after(isMember ? awayNanos : 1, () -> restartInTurn(next, fault, endsAtNanos));
         if (isMember && process != null) {
             metrics.met("rolling_restarts");
-            stopInGoodOrder(process);
+            room.stopDrained(process);
             // It closes its connections, so its peers notice at once.
             room.end(machine, 1, false);
             startLater(machine, fault.lasting(awayNanos), machine.freshBoot());
         }
-    }
-
-    private void stopInGoodOrder(SimProcess process) {
-        process.loop()
-                .siblings()
-                .forEach(loop -> loop.run(() -> process.shard().collector().stop()));
-        room.stop(process);
     }
 
     private void pause(@Nullable SimProcess process, Fault fault) {
@@ -609,7 +602,7 @@ final class Faults {
                     room.start(machine);
                 }
             } else if (victim.draining == process) {
-                stopInGoodOrder(process);
+                room.stopDrained(process);
                 network.disconnect(process, false);
                 room.start(machine);
             } else {
