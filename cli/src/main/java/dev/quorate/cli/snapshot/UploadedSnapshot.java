@@ -78,7 +78,7 @@ record UploadedSnapshot(TakenSnapshot taken, StoreNodes.Outcomes<StoreJobResult>
                 .forEach(
                         series -> lines.accept(
                                 "warning: pruning has kept " + series
-                                        + ", because the store has archived files of that series or of later ones. Remove the snapshots that you no longer need with 'kvctl snapshot rm --stored'"));
+                                        + ", because the store has archived or thawed files of that series or of later ones. Remove the snapshots that you no longer need with 'kvctl snapshot rm --stored'"));
     }
 
     /** The snapshot can be restored all the same, but a job should not look healthy. */

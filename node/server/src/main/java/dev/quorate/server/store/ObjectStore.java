@@ -43,6 +43,11 @@ interface ObjectStore extends AutoCloseable {
     /** The stream fails if it ends early. */
     InputStream open(String key, long offset) throws StoreException;
 
+    /** Whether an archived file is thawed, or its thawing has begun. False for a missing file. */
+    default boolean isThawed(String key) throws StoreException {
+        return false;
+    }
+
     /** A missing file is no error. */
     void delete(String key) throws StoreException;
 

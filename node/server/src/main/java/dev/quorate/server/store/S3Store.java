@@ -295,6 +295,25 @@ final class S3Store implements ObjectStore {
         return bytes == null ? body : new ExactStream(body, bytes, body::abort);
     }
 
+    /** The header is there from the request to thaw until the thawed copy expires. */
+    @Override
+    public boolean isThawed(String key) throws StoreException {
+        try {
+            return call(
+                                    "read",
+                                    key,
+                                    () -> client.headObject(
+                                            head -> head.bucket(bucket).key(prefix + key)))
+                            .restore()
+                    != null;
+        } catch (StoreException failure) {
+            if (!failure.isLoss()) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+
     /** One request for each file, since the deletion of several needs a checksum on which the stores disagree. */
     @Override
     public void delete(String key) throws StoreException {

@@ -198,7 +198,7 @@ public final class SnapshotRepository {
      * Deletes the series that have expired and have enough good successors.
      *
      * @param pruned receives the names of their snapshots, also if a later series fails
-     * @return the locations of the expired series that stay because their markers or their successors are archived
+     * @return the locations of the expired series that stay because their files are thawed, or their markers or successors are archived
      */
     public List<String> prune(Instant now, Consumer<String> pruned) throws IOException {
         List<StoredSeries> all = ownSeries();
@@ -210,18 +210,23 @@ public final class SnapshotRepository {
         Predicate<StoredSeries> mayGo = series -> !series.hasUnreadableMarker() && !series.hasArchivedMarker();
         List<Long> good = expired.stream().anyMatch(mayGo) ? latestWhole(all) : List.of();
         List<StoredSeries> waiting = new ArrayList<>();
+        List<StoredSeries> kept = new ArrayList<>(
+                expired.stream().filter(StoredSeries::hasArchivedMarker).toList());
         for (StoredSeries series : expired.stream().filter(mayGo).toList()) {
-            if (Retention.isSuperseded(series.facts(), good)) {
+            if (!Retention.isSuperseded(series.facts(), good)) {
+                waiting.add(series);
+            } else if (catalog.hasThawedParts(series)) {
+                // A restore only reads, so the thawing is its only trace in the store. It may take days.
+                kept.add(series);
+            } else {
                 deleteSnapshots(series.series(), series.snapshots());
                 series.snapshots()
                         .forEach(snapshot -> pruned.accept(snapshot.place().name()));
-            } else {
-                waiting.add(series);
             }
         }
         List<Long> goodOrArchived = waiting.isEmpty() ? good : withArchived(good, all);
         return Stream.concat(
-                        expired.stream().filter(StoredSeries::hasArchivedMarker),
+                        kept.stream(),
                         waiting.stream().filter(series -> Retention.isSuperseded(series.facts(), goodOrArchived)))
                 .map(StoredSeries::location)
                 .toList();

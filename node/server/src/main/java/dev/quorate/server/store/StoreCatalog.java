@@ -70,6 +70,19 @@ record StoreCatalog(StoreSession store, SnapshotFormat format) {
         return found;
     }
 
+    /** Whether an operator has had a list, tables or a run of its snapshots thawed, and the thawed copy has not expired. */
+    boolean hasThawedParts(StoredSeries series) throws StoreException {
+        if (series.isIncomplete()) {
+            return false;
+        }
+        StoredPlace any = series.snapshots().get(0).place();
+        List<String> archived = new ArrayList<>();
+        for (String node : series.nodes()) {
+            contentsOf(any, node).archived().forEach(path -> archived.add(any.file(node, path)));
+        }
+        return store.isAnyThawed(archived);
+    }
+
     private boolean needsAnyOf(Set<String> paths, StoredPlace place, String node) throws IOException {
         try {
             return paths.contains(place.listName(node))

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -104,6 +105,17 @@ public final class StoreSession {
     /** Fails if the store does not hand out a file of that size. It asks only for the last byte. */
     void requireReadable(String key, long bytes) throws IOException {
         objects().open(plain(key), Math.max(0, bytes - 1)).close();
+    }
+
+    /** Whether one of these archived files is thawed, or its thawing has begun. */
+    boolean isAnyThawed(Collection<String> keys) throws StoreException {
+        AtomicBoolean found = new AtomicBoolean();
+        forEach(keys, key -> {
+            if (!found.get() && objects().isThawed(plain(key))) {
+                found.set(true);
+            }
+        });
+        return found.get();
     }
 
     /** Fails at the end unless the file has that size and checksum. */

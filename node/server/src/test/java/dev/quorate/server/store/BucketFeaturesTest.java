@@ -109,6 +109,23 @@ class BucketFeaturesTest extends RepositoryFixture {
                 .isTrue();
     }
 
+    /** Amazon leaves small files in their class by default, so the marker of an archived snapshot is often not archived. */
+    @Test
+    void anExpiredSeriesStaysWhileOneOfItsFilesIsThawedAndGoesAfterwards() throws IOException {
+        StoredPlace first = night(0);
+        bucket.archived.add(runOf(first));
+        night(20);
+        bucket.thawed = true;
+
+        assertThat(commitOn(40).keptForArchive()).containsExactly(session().address(first.series()));
+        assertSound(first);
+
+        bucket.thawed = false;
+        CommitOutcome afterwards = commitOn(41);
+        assertThat(afterwards.pruned()).containsExactly("day0");
+        assertThat(afterwards.keptForArchive()).isEmpty();
+    }
+
     @Test
     void aSnapshotWithAnArchivedRunReplacesNoOtherEvenIfItIsThawed() throws IOException {
         StoredPlace first = night(0);

@@ -100,6 +100,28 @@ class S3StoreTest {
         }
     }
 
+    @Test
+    void aFileCountsAsThawedFromTheRequestOnAndARefusalToSayIsAnError() throws StoreException {
+        Map<String, String> headers = Map.of(
+                "thawing", "ongoing-request=\"true\"",
+                "thawed", "ongoing-request=\"false\", expiry-date=\"Fri, 02 May 2031 00:00:00 GMT\"");
+        Map<String, Integer> statuses = Map.of("missing", 404, "forbidden", 403);
+        try (ObjectStore store = connect(served(exchange -> {
+            String name = exchange.getRequestURI().getPath().replace("/backups/quorate/", "");
+            if (headers.containsKey(name)) {
+                exchange.getResponseHeaders().set("x-amz-restore", headers.get(name));
+            }
+            exchange.sendResponseHeaders(statuses.getOrDefault(name, 200), -1);
+            exchange.close();
+        }))) {
+            assertThat(store.isThawed("thawing")).isTrue();
+            assertThat(store.isThawed("thawed")).isTrue();
+            assertThat(store.isThawed("frozen")).isFalse();
+            assertThat(store.isThawed("missing")).isFalse();
+            assertThatThrownBy(() -> store.isThawed("forbidden")).hasMessageContaining("403");
+        }
+    }
+
     private static void answer(HttpExchange exchange, int status, byte[] body, int sentBytes) throws IOException {
         exchange.getRequestBody().readAllBytes();
         exchange.sendResponseHeaders(status, body.length);

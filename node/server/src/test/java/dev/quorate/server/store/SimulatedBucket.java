@@ -72,6 +72,11 @@ final class SimulatedBucket implements ObjectStore {
     }
 
     @Override
+    public boolean isThawed(String key) {
+        return thawed;
+    }
+
+    @Override
     public void delete(String key) throws StoreException {
         run(onDelete, key);
         files.delete(key);
