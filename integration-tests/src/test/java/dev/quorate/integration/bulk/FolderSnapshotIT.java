@@ -53,6 +53,26 @@ final class FolderSnapshotIT {
     }
 
     @Test
+    void theRemovalOfAnIncompleteUploadCountsAsNoFailureButThatOfAnUnknownNameDoes() throws Exception {
+        try (Cluster cluster = Cluster.start(folder.resolve("cluster"), plan(1, "store"))) {
+            succeeds(cluster, "snapshot create friday --upload");
+            try (Stream<Path> files = Files.walk(folder.resolve("store"))) {
+                Files.delete(files.filter(file -> file.toString().endsWith(".marker"))
+                        .findAny()
+                        .orElseThrow());
+            }
+
+            assertThat(succeeds(cluster, "snapshot rm --stored friday --yes").out())
+                    .startsWith("removed the incomplete upload friday");
+            assertThat(cluster.sum("snapshot_store_failures_total")).isZero();
+
+            assertThat(kvctl(cluster, "snapshot rm --stored friday --yes").exitCode())
+                    .isNotZero();
+            Polls.sparingly("one failure is counted").until(() -> cluster.sum("snapshot_store_failures_total") == 1);
+        }
+    }
+
+    @Test
     void twoJobsTakeTurnsAndOnlyAnAdminListsRemovesOrRestores() throws Exception {
         try (Cluster lost = Cluster.start(folder.resolve("lost"), plan(1, "store"));
                 Cluster fresh = Cluster.prepare(folder.resolve("fresh"), plan(1, "store"))) {

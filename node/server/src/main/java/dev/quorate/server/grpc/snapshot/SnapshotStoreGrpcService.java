@@ -146,7 +146,13 @@ public final class SnapshotStoreGrpcService extends SnapshotStoreServiceGrpc.Sna
                         "it is not reserved for this command: it has restarted, or another command has taken over",
                         "run the command again");
             }
-            jobs.start(request.getId(), request.getCommand(), session -> work(request, session));
+            StoreJobs.StoreWork work = session -> work(request, session);
+            // Before a removal, kvctl looks for a node that reaches the store by a verification of no parts.
+            if (request.hasVerify() && request.getVerify().getNodesCount() == 0) {
+                jobs.startProbe(request.getId(), request.getCommand(), work);
+            } else {
+                jobs.start(request.getId(), request.getCommand(), work);
+            }
         } catch (StoreException refused) {
             response.setProblem(SnapshotCodec.message(refused));
         }

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -113,6 +114,16 @@ final class StoreJobs {
     }
 
     void start(String id, String command, StoreWork work) throws StoreException {
+        start(id, command, work, problem -> true);
+    }
+
+    /** For a job that only asks whether this node can use the store. Whatever the store answers about a snapshot goes to the command, and is no failure. */
+    void startProbe(String id, String command, StoreWork work) throws StoreException {
+        start(id, command, work, problem -> problem.fault() == StoreException.StoreFault.UNAVAILABLE);
+    }
+
+    private void start(String id, String command, StoreWork work, Predicate<StoreException> isFailure)
+            throws StoreException {
         if (jobs.containsKey(id)) {
             return;
         }
@@ -130,16 +141,21 @@ final class StoreJobs {
         StartedJob job = new StartedJob(command, store.session(), nanos.getAsLong());
         jobs.put(id, job);
         running.incrementAndGet();
-        Daemons.thread("quorate-store-job", () -> run(job, work)).start();
+        Daemons.thread("quorate-store-job", () -> run(job, work, isFailure)).start();
     }
 
-    private void run(StartedJob job, StoreWork work) {
+    private void run(StartedJob job, StoreWork work, Predicate<StoreException> isFailure) {
         try {
             job.outcome.complete(AwaitStoreJobResponse.newBuilder()
                     .setResult(work.run(job.session))
                     .build());
         } catch (IOException | RuntimeException failure) {
-            fail(job, StoreException.of(failure));
+            StoreException problem = StoreException.of(failure);
+            if (isFailure.test(problem)) {
+                fail(job, problem);
+            } else {
+                job.outcome.complete(failed(problem));
+            }
         } finally {
             running.decrementAndGet();
         }
