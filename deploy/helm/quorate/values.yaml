@@ -67,7 +67,7 @@ snapshots:
   kmsKeyId: ""
   # The PEM certificate of the CA of a store with its own, as from --set-file snapshots.ca=ca.crt.
   ca: ""
-  # http://HOST:PORT of a web proxy before the store, and the hosts that bypass it. For an http store and for STS, give whole host names.
+  # http://HOST:PORT of a web proxy before the store, and the hosts that bypass it. For an http store, give whole host names.
   # If the proxy needs a password, leave both empty, and set HTTPS_PROXY, HTTP_PROXY and NO_PROXY in nodes.env.
   proxy: ""
   noProxy: []

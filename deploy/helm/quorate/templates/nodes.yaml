@@ -102,7 +102,7 @@ spec:
             {{- end }}
             {{- with $.Values.snapshots.proxy }}
             - {name: HTTPS_PROXY, value: {{ quote . }}}
-            # For a store without TLS, and for the call by which a pod assumes its role.
+            # For a store without TLS.
             - {name: HTTP_PROXY, value: {{ quote . }}}
             {{- end }}
             {{- with $.Values.snapshots.noProxy }}

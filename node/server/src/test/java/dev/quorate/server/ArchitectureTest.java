@@ -124,7 +124,7 @@ class ArchitectureTest {
     void onlyTheS3AdapterUsesTheAwsSdk() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.store\\.S3(Store|Clients|Failures)(\\$.*)?")
+                .haveNameNotMatching(".*\\.store\\.S3(Store|Clients|Failures|RoleHttpService)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("software.amazon..", "org.apache.hc..")

@@ -59,9 +59,13 @@ final class HttpsProxy extends ProxySelector {
         return Optional.empty();
     }
 
+    boolean isUsable() {
+        return address.isPresent();
+    }
+
     /** The variable may be meant for other programs, so its form matters only for a store that is no exception. */
     void requireUsableFor(URI target) throws StoreException {
-        if (address.isEmpty() && isUsedFor(target)) {
+        if (!isUsable() && isUsedFor(target)) {
             throw StoreException.unavailable(
                     "its variable HTTPS_PROXY is not of the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT",
                     "correct the variable or add " + target.getHost() + " to NO_PROXY, and restart the node");

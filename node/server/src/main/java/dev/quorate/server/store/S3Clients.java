@@ -39,16 +39,10 @@ final class S3Clients {
 
     /** @param caBundle a PEM file with the only authorities to trust; empty for those of Java */
     static S3Client create(StoreSettings settings, Optional<HttpsProxy> proxy, String caBundle) throws StoreException {
-        Apache5HttpClient.Builder http = Apache5HttpClient.builder()
+        S3RoleHttpService.install();
+        Apache5HttpClient.Builder http = (settings.isHttps() ? forHttps(proxy, caBundle) : Apache5HttpClient.builder())
                 .connectionTimeout(Collections.min(List.of(MAX_CONNECT, settings.timeout())))
                 .socketTimeout(settings.timeout());
-        if (settings.isHttps()) {
-            route(http, proxy);
-            if (!caBundle.isEmpty()) {
-                TrustManager trust = trustManager(caBundle);
-                http.tlsTrustManagersProvider(() -> new TrustManager[] {trust});
-            }
-        }
         S3ClientBuilder builder = S3Client.builder()
                 .httpClientBuilder(http)
                 // Many compatible stores refuse the checksums in trailers, so each write has a Content-MD5 instead.
@@ -70,6 +64,16 @@ final class S3Clients {
                     "it cannot use the store " + settings.location() + ": " + S3Failures.firstSentence(unusable),
                     "set snapshots.region, or snapshots.endpoint for a store outside AWS");
         }
+    }
+
+    static Apache5HttpClient.Builder forHttps(Optional<HttpsProxy> proxy, String caBundle) throws StoreException {
+        Apache5HttpClient.Builder http = Apache5HttpClient.builder();
+        route(http, proxy);
+        if (!caBundle.isEmpty()) {
+            TrustManager trust = trustManager(caBundle);
+            http.tlsTrustManagersProvider(() -> new TrustManager[] {trust});
+        }
+        return http;
     }
 
     /** By itself, the SDK looks only for the proxy of the scheme http, whatever the store's address is. That stays the last resort. */

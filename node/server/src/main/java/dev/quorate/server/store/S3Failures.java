@@ -58,7 +58,9 @@ record S3Failures(StoreSettings settings, Optional<HttpsProxy> proxy) {
         return String.valueOf(failure.getMessage()).contains("load credentials")
                 ? StoreException.unavailable(
                         task + "the node has no credentials",
-                        "set snapshots.accessKeyId and snapshots.secretAccessKey, or give the machine or pod a role")
+                        "set snapshots.accessKeyId and snapshots.secretAccessKey, or give the machine or pod a role. If a pod or profile has one, "
+                                + "check that the node reaches STS with its variables HTTPS_PROXY, NO_PROXY and "
+                                + S3Clients.CA_BUNDLE)
                 : StoreException.unavailable(
                         task + cause.getClass().getSimpleName() + ": " + firstSentence(cause), whenUnreachable());
     }
