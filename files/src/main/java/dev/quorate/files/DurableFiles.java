@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Pattern;
 
 /**
  * Writes files and folders that survive a loss of power. When a method returns, the content and the name are on the disk.
@@ -41,9 +40,6 @@ public final class DurableFiles {
 
     /** Btrfs stores smaller new files in its metadata, where a full disk does not allow overwriting them. */
     private static final int BLOCK_BYTES = 4096;
-
-    private static final Pattern NO_SYNC =
-            Pattern.compile("invalid argument|not supported|not implemented", Pattern.CASE_INSENSITIVE);
 
     private DurableFiles() {}
 
@@ -219,11 +215,9 @@ public final class DurableFiles {
         }
     }
 
-    /** True for a folder that allows only to add entries, and for EINVAL, ENOTSUP and ENOSYS, as from some shared folders. Java tells these only by their text. */
+    /** True for a folder that allows only to add entries, and for one whose file system has no such sync, as with some shared folders. */
     static boolean meansNoSyncOfFolders(IOException failure) {
-        String reason = failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
-        return failure instanceof AccessDeniedException
-                || (reason != null && NO_SYNC.matcher(reason).find());
+        return failure instanceof AccessDeniedException || UnsupportedSync.isMeantBy(failure);
     }
 
     /** The name that a link leads to may be in another folder. */
