@@ -182,6 +182,49 @@ final class CheckoutLauncherTest {
         assertThat(kvctlWithJob("sim")).contains("building (sources changed)");
     }
 
+    /** After a loss of power, a stamp or an archive that has its name must also have its content. */
+    @Test
+    void theStampOfABuildAndAnArchiveGetTheirNamesBetweenTwoSyncs() throws Exception {
+        script("jdk/bin/sync", """
+                for file; do [ ! -e "$file" ] || echo "sync ${file#"$CHECKOUT"/}"; done >>"$CHECKOUT/steps"
+                """);
+        script("jdk/bin/mv", """
+                echo "name ${2#"$CHECKOUT"/}" >>"$CHECKOUT/steps"
+                command -p mv "$@"
+                """);
+        kvctlWithJob("get");
+        letTheJobsEnd();
+
+        List<String> steps = Files.readAllLines(home.resolve("steps"));
+        assertThat(steps.subList(0, steps.indexOf("name target/launcher/built")))
+                .contains(
+                        "sync cli/target/quorate-cli-1.jar",
+                        "sync cli/target/kvctl.classpath",
+                        "sync cli/target",
+                        "sync node/server/target/quorate-server-1.jar",
+                        "sync node/server/target/kvnode.classpath",
+                        "sync node/server/target",
+                        "sync target/launcher/building");
+        assertThat(steps).containsSequence("name target/launcher/built", "sync target/launcher");
+        for (String program : List.of("kvctl", "kvnode")) {
+            assertThat(steps)
+                    .containsSequence(
+                            "sync target/launcher/" + program + "-17.recording",
+                            "sync target/launcher/" + program + "-17.jsa.classpath",
+                            "name target/launcher/" + program + "-17.jsa",
+                            "sync target/launcher");
+        }
+    }
+
+    @Test
+    void aSyncThatFailsStopsNeitherTheBuildNorTheArchive() throws Exception {
+        script("jdk/bin/sync", "exit 1");
+        kvctlWithJob("get");
+        letTheJobsEnd();
+
+        assertThat(kvctl("get")).contains(ARCHIVE).doesNotContain("building");
+    }
+
     private String kvctlWithJob(String arguments) throws Exception {
         jobs++;
         return kvctl(arguments);

@@ -76,6 +76,21 @@ final class DebianPackageIT {
             find /etc /usr/bin /usr/lib /var/lib -maxdepth 1 -name quorate -o -name kvctl -o -name kvnode
             """;
 
+    /** The script looks for programs in the package's folder first. There, scripts stand in for the package's own, and report each sync and rename. */
+    private static final String WATCH_POSTINST = """
+            bin=/usr/lib/quorate/bin
+            rm -rf $bin /etc/quorate
+            mkdir -p $bin
+            program() { printf '#!/bin/sh\\n%s\\n' "$2" >$bin/$1; chmod +x $bin/$1; }
+            program kvctl :
+            program kvnode 'echo keys'
+            program mv 'echo "name $2"; exec /bin/mv "$@"'
+            program sync 'for file; do echo "sync $file" $(cat "$file" 2>/dev/null); done; [ -z "$BROKEN" ]'
+            BROKEN=yes sh postinst configure >&2 || echo failed
+            [ -e /etc/quorate/kvnode.yaml ] || echo "no configuration"
+            sh postinst configure
+            """;
+
     @TempDir
     private Path folder;
 
@@ -100,6 +115,28 @@ final class DebianPackageIT {
                         "quorate-redis cannot read the node's file",
                         "redis://127.0.0.1:6379/0",
                         ":1");
+    }
+
+    /** That file has the only copy of the node's keys. */
+    @Test
+    void theConfigurationGetsItsNameOnlyAfterItIsSynced() throws Exception {
+        Ended probe = isolated("command -v adduser");
+        assumeTrue(probe.exitCode() == 0, "this needs root, overlay mounts and adduser: " + probe.err());
+        Files.copy(ThisRelease.CHECKOUT.resolve("distribution/src/deb/control/postinst"), folder.resolve("postinst"));
+
+        Ended ended = isolated(WATCH_POSTINST);
+
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        assertThat(ended.out().lines())
+                .containsExactly(
+                        "failed",
+                        "no configuration",
+                        "sync /etc/quorate/kvnode.yaml.tmp keys",
+                        "name /etc/quorate/kvnode.yaml",
+                        "sync /etc/quorate",
+                        "sync /etc",
+                        "sync /var/lib/quorate",
+                        "sync /var/lib");
     }
 
     private Ended isolated(String script) throws IOException, InterruptedException {
