@@ -9,6 +9,7 @@ import dev.quorate.server.config.ConfigException;
 import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.config.ConfigText;
 import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.grpc.snapshot.RestoreFiles.NoPlanException;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.storage.DirectoryInUseException;
 import dev.quorate.server.storage.damage.UnreadablePages;
@@ -131,7 +132,11 @@ public final class Kvnode extends CommandBase {
             LoggerFactory.getLogger(Kvnode.class)
                     .error("kvnode failed because of a defect in its code: please report it with this trace", thrown);
         }
-        return thrown instanceof PemException || thrown instanceof FileLimitException ? EXIT_USAGE : EXIT_FAILURE;
+        return thrown instanceof PemException
+                        || thrown instanceof FileLimitException
+                        || thrown instanceof NoPlanException
+                ? EXIT_USAGE
+                : EXIT_FAILURE;
     }
 
     /** Exceptions of the file system have the problem in their name and the file in their message. */

@@ -194,7 +194,6 @@ class RestoreCommandTest {
         assertRefused(restore(1, plan("fedcba9876543210", 3), copy), list + " is of snapshot friday");
         assertRefused(restore(1, plan, copy, "--node", "n2"), "has the part of n1");
         assertRefused(restore(1, plan, "--node", "n1"), "restores n1 from its part");
-        assertRefused(restore(1, list, copy), list + " has the format 'quorate.snapshot.v1'");
         Path ofOther = new PartFolder(part(2)).lists().get(0);
         Files.copy(ofOther, copy.resolve(ofOther.getFileName()));
         assertRefused(restore(1, plan, copy), "choose one with --node");
@@ -202,9 +201,26 @@ class RestoreCommandTest {
                 restore(1, plan, copy, "--node", "n2"), list(2).getTables().getPath() + " is missing");
         Files.writeString(list, Files.readString(list).replace("friday", "monday"));
         assertRefused(restore(1, plan, list), list + " is damaged or edited");
-        assertRefused(restore(1, folder, copy), folder + " is a folder");
         assertRefused(restore(1, plan, folder), "has no list of a part");
         assertRefused(restore(1, plan, folder.resolve("nowhere")), "nowhere");
+    }
+
+    @Test
+    void aFileThatIsNoPlanIsAUsageError() throws IOException {
+        Path edited = plan(ID, 3);
+        Files.writeString(edited, Files.readString(edited).replace("friday", "monday"));
+
+        assertIsNoPlan(new PartFolder(part(1)).lists().get(0), "has the format 'quorate.snapshot.v1'");
+        assertIsNoPlan(Files.writeString(folder.resolve("kvnode.yaml"), foundingFile), "does not end with its SHA-256");
+        assertIsNoPlan(edited, "is damaged or edited");
+        assertIsNoPlan(folder, "is a folder");
+        assertIsNoPlan(folder.resolve("nowhere"), "does not exist");
+    }
+
+    private void assertIsNoPlan(Path file, String cause) {
+        assertThat(restore(1, file, part(1))).as("%s", printed).isEqualTo(Kvnode.EXIT_USAGE);
+        assertThat(printed.toString()).contains(file.toString(), cause, "Next: ");
+        assertThat(folder.resolve("n1")).doesNotExist();
     }
 
     @Test

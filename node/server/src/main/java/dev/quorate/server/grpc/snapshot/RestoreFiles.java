@@ -16,6 +16,7 @@ import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.storage.snapshot.PartFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreFiles {
 
     private static final int LEAST_KEY_BYTES = 32;
+    private static final String NAME_THE_PLAN = "name the file that 'kvctl snapshot plan' of this release has written";
 
     /**
      * A plan.
@@ -47,14 +49,22 @@ public final class RestoreFiles {
 
     private RestoreFiles() {}
 
+    /** The user has named something other than a plan that this release can carry out. */
+    public static final class NoPlanException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private NoPlanException(String problem, String nextStep, @Nullable Throwable cause) {
+            super(problem + ". Next: " + nextStep, cause);
+        }
+    }
+
     public static PlannedCluster plan(Path file) throws IOException {
-        RestorePlan plan = CheckedJson.parse(
-                        file.toString(), ManifestFile.read(file, CheckedJson.MOST_BYTES), RestorePlan.newBuilder())
-                .build();
+        RestorePlan plan = readPlan(file);
         if (!RestorePlans.isReadable(plan)) {
-            throw new IOException(
-                    file + " has the format '" + plan.getFormat() + "', and a plan has " + RestorePlans.FORMAT
-                            + ". Next: name the file that 'kvctl snapshot plan' of this release has written");
+            throw new NoPlanException(
+                    file + " has the format '" + plan.getFormat() + "', and a plan has " + RestorePlans.FORMAT,
+                    NAME_THE_PLAN,
+                    null);
         }
         try {
             return new PlannedCluster(
@@ -66,10 +76,25 @@ public final class RestoreFiles {
                             .map(member -> NodeId.parse(member.getNode()))
                             .toList());
         } catch (IllegalArgumentException unusable) {
-            throw new IOException(
-                    file + " cannot be used: " + unusable.getMessage()
-                            + ". Next: write a new plan, or install the release that took the snapshot",
+            throw new NoPlanException(
+                    file + " cannot be used: " + unusable.getMessage(),
+                    "write a new plan, or install the release that took the snapshot",
                     unusable);
+        }
+    }
+
+    private static RestorePlan readPlan(Path file) throws IOException {
+        if (Files.notExists(file) || Files.isDirectory(file)) {
+            throw new NoPlanException(
+                    file + (Files.isDirectory(file) ? " is a folder" : " does not exist"), NAME_THE_PLAN, null);
+        }
+        byte[] bytes = ManifestFile.read(file, CheckedJson.MOST_BYTES);
+        try {
+            return CheckedJson.parse(file.toString(), bytes, RestorePlan.newBuilder())
+                    .build();
+        } catch (IOException malformed) {
+            throw new NoPlanException(
+                    String.valueOf(malformed.getMessage()), NAME_THE_PLAN + ", or copy it again", malformed);
         }
     }
 
