@@ -69,6 +69,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>queue of the log or, while two tables are frozen, the active table above 50 %: background writes; above 75 %: clients; full: all
  *       (OVERLOADED)
+ *   <li>the records are in the B-tree, and the memory tables may not fit into the rest of its map: values (OVERLOADED)
  *   <li>free disk and reusable pages below the reserve, or LMDB's map above 90 % ({@link Headroom}): values from clients and background writes
  *       (STORAGE_FULL); deletions and merges go on, in the log's preallocated segments
  *   <li>the disk has nothing left, and LMDB goes on in what was set aside or in the room of the spare file: replicated values as well (STORAGE_FULL); deletions go on
@@ -395,13 +396,13 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         if (!log.hasSpace()) {
             return Pressure.OVERLOADED;
         }
-        boolean hasRoom = switch (kind) {
-            case CLIENT_PUT, BACKGROUND -> room.shortage() == null && !room.isUsedUp();
-            case REPLICA_PUT -> !room.isUsedUp();
-            case CLIENT_DELETE, REPLICA_MERGE, BACKGROUND_DELETE -> true;
+        Pressure ofRoom = switch (kind) {
+            case CLIENT_PUT, BACKGROUND -> room.shortage() == null ? refusalOfValues() : Pressure.STORAGE_FULL;
+            case REPLICA_PUT -> refusalOfValues();
+            case CLIENT_DELETE, REPLICA_MERGE, BACKGROUND_DELETE -> null;
         };
-        if (!hasRoom) {
-            return Pressure.STORAGE_FULL;
+        if (ofRoom != null) {
+            return ofRoom;
         }
         int limit = switch (kind) {
             case BACKGROUND, BACKGROUND_DELETE -> BACKGROUND_PERCENT;
@@ -415,6 +416,18 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             return room.isUsedUp() ? Pressure.STORAGE_FULL : Pressure.OVERLOADED;
         }
         return null;
+    }
+
+    private @Nullable Pressure refusalOfValues() {
+        if (room.isUsedUp()) {
+            return Pressure.STORAGE_FULL;
+        }
+        return mapAwaitsFlush() ? Pressure.OVERLOADED : null;
+    }
+
+    /** Whether only a flush can show that the map has room for more. The other loops hold about as much as this one. */
+    private boolean mapAwaitsFlush() {
+        return !shared.tables.usesRuns() && !room.mapTakes(memory.bytes() * shared.loops.size());
     }
 
     /** How full the active table is while no other can take its place, else 0. */
@@ -561,7 +574,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     }
 
     private void freezeIfFull() {
-        if (memory.canFreeze() && memory.activeIsFull()) {
+        if ((memory.canFreeze() && memory.activeIsFull()) || (memory.frozen() == 0 && mapAwaitsFlush())) {
             checkpoints.begin(this);
         }
     }

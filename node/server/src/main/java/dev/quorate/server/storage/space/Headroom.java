@@ -24,6 +24,9 @@ public final class Headroom {
     private static final int FULL_MAP_PERCENT = 90;
     private static final int ROOMY_MAP_PERCENT = 88;
 
+    /** The pages of a B-tree are about half full at worst, and so is the page of a value that is too large to share one. */
+    private static final int TREE_BYTES_PER_BYTE = 2;
+
     /** A shortage ends when the free space exceeds the reserve by this part of it. */
     private static final int MARGIN_PART = 32;
 
@@ -139,6 +142,15 @@ public final class Headroom {
     /** Whether only the space is left that was kept for deletions. From any thread, cheap. */
     public boolean isUsedUp() {
         return refusedBecause != null || noSpareBecause != null || mapIsUsedUp;
+    }
+
+    /**
+     * Whether the map has room to flush so many bytes of memory tables into the B-tree. Deletions are flushed after the puts before them, so puts that do
+     * not fit would keep all later deletions from making room. From any thread, cheap.
+     */
+    public boolean mapTakes(long unflushedBytes) {
+        // The other half is for the pages that a transaction copies, and for those that LMDB cannot use again yet.
+        return TREE_BYTES_PER_BYTE * unflushedBytes <= Math.max(0, mapBytes() - mapUseBytes()) / 2;
     }
 
     /** Why the log has no free segment, or cannot write to it; null while it can. */

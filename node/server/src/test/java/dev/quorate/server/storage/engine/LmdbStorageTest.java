@@ -556,6 +556,44 @@ class LmdbStorageTest {
         assertThat(fatal).isNotDone();
     }
 
+    /** Deletions are flushed after the puts before them. If those do not fit into the map, no deletion ever makes room. */
+    @Test
+    @Tag("full")
+    void aSlowFlusherLetsInNoMorePutsThanTheMapCanTake() throws IOException, InterruptedException {
+        LmdbStorage storage = open(withMap(8 * MIB));
+        SharedStorage shared = storage.shared();
+        int keys = 0;
+        while (shared.room.shortage() == null) {
+            CompletableFuture<Void> busy = new CompletableFuture<>();
+            shared.flusher.betweenFlushes(busy::join);
+            try {
+                while (refusal(storage, WriteKind.CLIENT_PUT) == null) {
+                    commit(storage, hashed(keys++), 2100);
+                }
+            } finally {
+                busy.complete(null);
+            }
+            await("the flushes end, or find no room").until(() -> {
+                storage.flushSoon();
+                return shared.flushedLsn() == shared.log.appendedLsn() || shared.room.isUsedUp();
+            });
+            assertThat(shared.room.isUsedUp())
+                    .as("a flush has found no room for %d keys", keys)
+                    .isFalse();
+            shared.room.look();
+        }
+
+        for (int key = 0; key < keys; key++) {
+            commit(storage, hashed(key), 60);
+        }
+        await("puts are taken again").until(() -> {
+            storage.flushSoon();
+            return refusal(storage, WriteKind.CLIENT_PUT) == null;
+        });
+        storage.close();
+        assertThat(fatal).isNotDone();
+    }
+
     /** Spread over the table, as keys are. */
     private static String hashed(int key) {
         return "%08x".formatted(Integer.reverse(key * 0x9e3779b1));
