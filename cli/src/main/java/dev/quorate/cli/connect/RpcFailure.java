@@ -6,6 +6,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.sdk.transport.StatusCodes;
+import dev.quorate.sdk.transport.StatusTexts;
 import dev.quorate.sdk.transport.TlsFailure;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -374,7 +375,6 @@ final class RpcFailure extends Exception {
     }
 
     private static String description(Status status) {
-        String description = status.getDescription();
-        return description == null ? status.getCode().toString() : description;
+        return StatusTexts.of(status);
     }
 }

@@ -187,7 +187,7 @@ final class Failures {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "no answer in time";
         }
-        String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
+        String text = StatusTexts.of(status);
         if (cause == null || cause.getMessage() == null || text.contains(cause.getMessage())) {
             return text;
         }

@@ -4,6 +4,7 @@ import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.server.tls.Handshakes;
 import io.grpc.Status;
 import java.nio.channels.ClosedChannelException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,13 +87,15 @@ public record ConnectionEnd(
                 };
     }
 
-    /** The message of the innermost cause, because gRPC's own "io exception" says nothing. */
+    /** The message of the innermost cause, because gRPC's own "io exception" says nothing. Nor do the names of Netty's handlers, which it adds in a handshake. */
     public static String rootCause(Status status) {
-        String message = status.getDescription();
+        String message = String.valueOf(status.getDescription());
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
-            message = cause.getMessage();
+            message = Objects.requireNonNullElse(cause.getMessage(), message);
         }
-        return String.valueOf(message);
+        return message.contains("Channel Pipeline: ") || message.contains("while performing protocol negotiation for [")
+                ? "the handshake was cut off"
+                : message;
     }
 
     public boolean isShutdown() {

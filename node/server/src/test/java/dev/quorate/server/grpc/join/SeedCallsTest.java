@@ -18,10 +18,12 @@ import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +77,23 @@ class SeedCallsTest {
 
         assertThat(List.of(waits, hindered)).allMatch(StatusMapping::isNotFounded);
         assertThat(List.of(waits, hindered)).map(StatusMapping::onlyWaits).containsExactly(true, false);
+    }
+
+    /** The node that is asked passes these words on to {@code kvctl}, as the progress of a restore. */
+    @Test
+    void aConnectionThatEndsInItsHandshakeIsExplainedWithoutTheNamesOfNettysHandlers() {
+        String handlers = "[SslHandler#0, DefaultChannelPipeline$TailContext#0]";
+        List<Status> ends = List.of(
+                Status.UNAVAILABLE.withDescription(
+                        "Connection closed while performing protocol negotiation for " + handlers),
+                Status.UNAVAILABLE
+                        .withDescription("io exception")
+                        .augmentDescription("Channel Pipeline: " + handlers)
+                        .withCause(new ClosedChannelException()));
+
+        assertThat(ends)
+                .map(status -> SeedCalls.words(status.asRuntimeException()))
+                .containsOnly("UNAVAILABLE, the handshake was cut off");
     }
 
     private SeedReply promise() {
