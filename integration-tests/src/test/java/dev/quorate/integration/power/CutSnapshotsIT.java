@@ -6,6 +6,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.testing.Patience;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,17 +37,37 @@ final class CutSnapshotsIT {
             machines.cutDuring("kvctl snapshot create local", Disks.NO_FLUSH);
             machines.recover();
             assertThat(cluster.kvctl("snapshot", "ls").out()).containsPattern("local .* finished");
+            assertIsIntact(machines, Machines.diskOf(cluster.node(1)).resolve("data/snapshots/local"));
 
             int flushes = machines.cutDuring("kvctl snapshot create stored --upload", Disks.NO_FLUSH)
                     .flushes();
             machines.recover();
-            machines.cutDuring("kvctl snapshot create interrupted --upload", 1 + machines.random.nextInt(flushes));
+            Machines.Interruption upload = machines.cutDuring(
+                    "kvctl snapshot create interrupted --upload", 1 + machines.random.nextInt(flushes));
             machines.recover();
             cluster.administer("snapshot", "verify", "stored");
+            if (upload.wasReportedDone() || hasMarker(cluster, "interrupted")) {
+                cluster.administer("snapshot", "verify", "interrupted");
+            }
 
             flushes = cutRestore(machines, Disks.NO_FLUSH);
             cutRestore(machines, 1 + machines.random.nextInt(flushes));
         }
+    }
+
+    /** The state in the list says nothing about the runs and tables of a part. A restore verifies every byte of them. */
+    private static void assertIsIntact(Machines machines, Path part) throws IOException {
+        machines.run("kvctl snapshot plan " + part + " --same-addresses --out plan.json");
+        machines.run("kvnode restore " + part + " --plan plan.json --dir restored");
+    }
+
+    /** True also for a snapshot that is listed as damaged. */
+    private static boolean hasMarker(Cluster cluster, String name) {
+        return cluster.operator()
+                .succeeds(cluster.seeds(), "snapshot", "ls", "--stored")
+                .out()
+                .lines()
+                .anyMatch(line -> line.startsWith(name + " ") && !line.contains(" incomplete "));
     }
 
     /** Returns the number of flushes before the cut. */

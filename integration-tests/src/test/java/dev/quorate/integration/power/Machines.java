@@ -38,9 +38,16 @@ final class Machines implements AutoCloseable {
         this.folder = folder;
         this.type = type;
         random = new Random(Trial.SEED + type.ordinal());
-        cluster = Cluster.prepare(
-                folder, plan.withStorage(Path.of("disk/data"), STORAGE).withSettings("warmUp: 0s\n" + plan.settings()));
+        // The disks come first, since they may skip the test.
         disks = new Disks(folder.resolve("disks"), type);
+        try {
+            cluster = Cluster.prepare(
+                    folder,
+                    plan.withStorage(Path.of("disk/data"), STORAGE).withSettings("warmUp: 0s\n" + plan.settings()));
+        } catch (IOException | RuntimeException | AssertionError failed) {
+            disks.close();
+            throw failed;
+        }
     }
 
     static ClusterPlan plan(int nodes) {
@@ -163,6 +170,13 @@ final class Machines implements AutoCloseable {
             }
         }
         return new Interruption(isDone, cut((isDone ? "after " : "during ") + line));
+    }
+
+    /** Runs a command that sees the disks, and demands its success. */
+    void run(String line) throws IOException {
+        try (Command command = new Command(line, disks.launcher(folder), cluster)) {
+            command.awaitSuccess();
+        }
     }
 
     /** Starts the nodes that are down, and does not wait. */
