@@ -63,7 +63,7 @@ public enum Feature {
     ALWAYS_LOCAL(10),
     /** Linearizable keys can hold the intents of transactions, whose records lie in {@link TransactionBuckets}. */
     TRANSACTIONS(11),
-    /** Plans keep the event loops of each node even, and the slots are split before an autoscaler's join needs more. */
+    /** Plans keep the event loops of each node even, and a cluster with autoscaling splits its slots when the nodes need more. */
     EVEN_LOOPS(11);
 
     /** Of every first ring, and of releases that know no levels. */

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * follows when they have ended, and serves the next plans.
  */
 final class AutoSplit {
+    /** An owner counts as at most so many of median weight. Otherwise one weight that is wrong by a factor of 1000 would split the slots five times. */
+    private static final int MAX_TIMES_MEDIAN = 4;
+
     private AutoSplit() {}
 
     /** @param runs whether a node that waits to join is there */
@@ -41,9 +44,12 @@ final class AutoSplit {
      * weight unlike any in the cluster, which may be a typing error.
      */
     private static double[] weights(RingState ring, Predicate<NodeId> runs) {
-        double[] owners = withStatus(ring, NodeStatus.NORMAL)
+        double[] actual = withStatus(ring, NodeStatus.NORMAL)
                 .mapToDouble(entry -> entry.placement().weight())
                 .sorted()
+                .toArray();
+        double[] owners = Arrays.stream(actual)
+                .map(weight -> Math.min(weight, MAX_TIMES_MEDIAN * actual[actual.length / 2]))
                 .toArray();
         DoubleStream joiners = withStatus(ring, NodeStatus.JOINING)
                 .filter(entry -> runs.test(entry.id()))

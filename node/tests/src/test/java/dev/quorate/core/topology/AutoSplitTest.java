@@ -8,6 +8,8 @@ import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ScalingSettings;
 import java.time.Duration;
@@ -90,6 +92,17 @@ class AutoSplitTest {
         plans.ring = scaling(plans.ring, Feature.LATEST_LEVEL, 30);
 
         assertThat(slotsAfter(node -> true)).isEqualTo(128);
+    }
+
+    @Test
+    void oneOwnerWithAnOutsizedWeightCausesNoSplit() {
+        PlanWorld usual = new PlanWorld(1, 3, 1, 10);
+        NodeEntry first = usual.ring.node(new NodeId(1));
+        Member was = first.placement();
+        Member heavy = new Member(was.id(), 1000, was.datacenter(), was.rack(), was.host());
+        RingState ring = scaling(usual.ring.edit().node(first.with(heavy)).build(), Feature.LATEST_LEVEL, 30);
+
+        assertThat(AutoSplit.ifNeeded(node -> true).on(ring)).isEqualTo(Change.Step.Done.INSTANCE);
     }
 
     @Test
