@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Asks a node without a ring to found a cluster with the others that wait. The request is safe to repeat, so it is repeated while nodes are missing or late. */
 final class WaitingNodes {
@@ -32,6 +33,7 @@ final class WaitingNodes {
     private final List<Endpoint> endpoints;
     private final Duration timeout;
     private final Consumer<String> progress;
+    private final LongSupplier nanos;
 
     /** The last attempt's error from a node that has understood the request. */
     private Optional<Status> refusal = Optional.empty();
@@ -39,6 +41,11 @@ final class WaitingNodes {
     private Optional<NodeFiles> files = Optional.empty();
 
     WaitingNodes(List<Endpoint> endpoints, Duration timeout, Consumer<String> progress) {
+        this(endpoints, timeout, progress, System::nanoTime);
+    }
+
+    WaitingNodes(List<Endpoint> endpoints, Duration timeout, Consumer<String> progress, LongSupplier nanos) {
+        this.nanos = nanos;
         this.endpoints = endpoints;
         this.timeout = timeout.compareTo(LEAST_TIMEOUT) < 0 ? LEAST_TIMEOUT : timeout;
         this.progress = progress;
@@ -50,9 +57,10 @@ final class WaitingNodes {
      */
     <T> Optional<T> found(ClusterConnection.Call<T> request, Duration patience, boolean expected)
             throws InterruptedException {
-        long beganNanos = System.nanoTime();
+        long beganNanos = nanos.getAsLong();
         long giveUpAtNanos = beganNanos + patience.toNanos();
         boolean known = expected;
+        boolean hasTimedOut = false;
         String lastSaid = "";
         while (true) {
             CommandFailure failure;
@@ -81,11 +89,17 @@ final class WaitingNodes {
             if (!known) {
                 return Optional.empty();
             }
+            if (failure.exitCode() == ExitCode.DEADLINE && !hasTimedOut) {
+                // The request may have succeeded, which only its repetition can learn. One timeout is longer than the
+                // usual wait.
+                hasTimedOut = true;
+                giveUpAtNanos = nanos.getAsLong() + patience.toNanos();
+            }
             boolean passes = nodesMissing
                     || failure.exitCode() == ExitCode.CANNOT_CONNECT
                     || failure.exitCode() == ExitCode.UNAVAILABLE
                     || failure.exitCode() == ExitCode.DEADLINE;
-            if (!passes || isClosed(failure) || System.nanoTime() - giveUpAtNanos > 0) {
+            if (!passes || isClosed(failure) || nanos.getAsLong() - giveUpAtNanos > 0) {
                 throw inOwnWords(failure);
             }
             String why = refusal.map(Status::getMessage).orElse(failure.text());
@@ -93,7 +107,7 @@ final class WaitingNodes {
                 progress.accept("waiting: " + why);
                 lastSaid = why;
             }
-            Thread.sleep(pauseMillis(System.nanoTime() - beganNanos));
+            Thread.sleep(pauseMillis(nanos.getAsLong() - beganNanos));
         }
     }
 
@@ -154,8 +168,8 @@ final class WaitingNodes {
      * @return whether further commands need credentials
      */
     boolean awaitService() throws InterruptedException {
-        long giveUpAtNanos = System.nanoTime() + START_PATIENCE.toNanos();
-        while (System.nanoTime() - giveUpAtNanos < 0) {
+        long giveUpAtNanos = nanos.getAsLong() + START_PATIENCE.toNanos();
+        while (nanos.getAsLong() - giveUpAtNanos < 0) {
             try (ClusterConnection connection = connect()) {
                 if (connection.call(Effect.READS, Stubs::ready)) {
                     return files.isPresent();

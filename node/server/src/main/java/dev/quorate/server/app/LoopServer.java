@@ -126,8 +126,8 @@ final class LoopServer {
     Server listenForClients(BindableService health) throws IOException {
         var topology = new TopologyGrpcService(
                 cluster, settings.replication().maxRecordBytes(), () -> addressBook.nodes(ring().state()), shard);
-        var founding =
-                new FoundingGrpcService(cluster, ring(), settings.storage().directory(), false);
+        var founding = new FoundingGrpcService(
+                cluster, ring(), context.security(), settings.storage().directory(), false);
         ExpectedCluster expected =
                 new ExpectedCluster(cluster.clusterId(), cluster.node().toString());
         return listeners.clients(expected.before(kv, topology, founding, health), shortcut);

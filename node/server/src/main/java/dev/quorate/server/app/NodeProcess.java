@@ -393,7 +393,11 @@ public final class NodeProcess implements AutoCloseable {
                         changes.around(new UserGrpcService(
                                 core.whole().topology(), core.whole().clock(), security::knowsAdminCertificates)),
                         new FoundingGrpcService(
-                                cluster, core.whole().ring(), settings.storage().directory(), true),
+                                cluster,
+                                core.whole().ring(),
+                                security,
+                                settings.storage().directory(),
+                                true),
                         changes.around(
                                 new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links, users)),
                         changes.around(SecurityGrpcService.of(self, core, first.transport, first.links)),

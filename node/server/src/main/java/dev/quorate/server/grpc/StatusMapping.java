@@ -154,6 +154,12 @@ public final class StatusMapping {
         return status(refused("No cluster was bootstrapped: " + because + "."), "CHANGE_REFUSED", Map.of());
     }
 
+    /** For a repeated request whose first attempt has succeeded. The reason makes every release of kvctl ask again. */
+    public static Status foundingUnfinished(String clusterId) {
+        String words = "This request has bootstrapped cluster " + clusterId + ", and this node is not a member yet.";
+        return status(refused(words), "CHANGE_REFUSED", Map.of());
+    }
+
     public static Status snapshotRefused(NodeId node, String because) {
         return status(refused("Node " + node + " refused: " + because + "."), "CHANGE_REFUSED", Map.of());
     }

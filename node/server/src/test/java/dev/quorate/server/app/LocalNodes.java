@@ -314,7 +314,7 @@ final class LocalNodes implements AutoCloseable {
         return yaml.append(extraYaml).toString();
     }
 
-    private Address address(int member, int which) {
+    Address address(int member, int which) {
         return new Address("127.0.0.1", firstPorts.get(member) + which);
     }
 

@@ -15,6 +15,7 @@ import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -23,21 +24,40 @@ import java.util.Optional;
 public final class FoundingGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase {
     private final ClusterSettings cluster;
     private final CurrentRing ring;
+    private final TransportSecurity security;
     private final boolean forOperators;
     private final Optional<RestorePlan> restoredBy;
 
     /** @param forOperators false on the port for clients, which a cluster without users opens to callers who must not have its secrets */
-    public FoundingGrpcService(ClusterSettings cluster, CurrentRing ring, Path directory, boolean forOperators) {
+    public FoundingGrpcService(
+            ClusterSettings cluster,
+            CurrentRing ring,
+            TransportSecurity security,
+            Path directory,
+            boolean forOperators) {
         this.restoredBy = RestoreAnswers.completedIn(directory)
                 .filter(plan -> plan.getClusterId().equals(cluster.clusterId()));
         this.forOperators = forOperators;
         this.cluster = cluster;
         this.ring = ring;
+        this.security = security;
     }
 
+    /** The request that has bootstrapped this cluster comes again if its answer was late or lost. */
     @Override
     public void initCluster(InitClusterRequest request, StreamObserver<InitClusterResponse> observer) {
-        refuse(observer);
+        if (!NewCharter.clusterIdOf(request).equals(Optional.of(cluster.clusterId()))) {
+            refuse(observer);
+            return;
+        }
+        NewCharter charter;
+        try {
+            charter = new NewCharter(request, cluster.replication(), security);
+        } catch (IllegalArgumentException invalid) {
+            Answers.invalid(observer, "request", invalid.getMessage());
+            return;
+        }
+        Answers.send(observer, charter.response(cluster.of(cluster.node(), ring.state())));
     }
 
     @Override

@@ -83,14 +83,18 @@ final class InitGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase 
                 .begin();
     }
 
-    private static void answer(
-            FoundingOutcome outcome, NewCharter charter, StreamObserver<InitClusterResponse> observer) {
+    static void answer(FoundingOutcome outcome, NewCharter charter, StreamObserver<InitClusterResponse> observer) {
         if (outcome instanceof FoundingOutcome.Enacted enacted) {
             LOG.info("bootstrapped cluster {}", charter.clusterId(enacted.charter()));
             if (charter.isOwn(enacted.charter())) {
                 Answers.send(observer, charter.response(enacted.charter()));
                 return;
             }
+        }
+        if (outcome instanceof FoundingOutcome.Exists exists && charter.isOwnCluster(exists.clusterId())) {
+            // This node has not got the ring yet. As a member, it will answer the next repetition.
+            Answers.fail(observer, StatusMapping.foundingUnfinished(exists.clusterId()));
+            return;
         }
         Answers.fail(observer, refusal(outcome));
     }

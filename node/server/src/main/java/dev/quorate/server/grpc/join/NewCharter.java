@@ -63,11 +63,7 @@ final class NewCharter implements Founder.Charters {
     NewCharter(InitClusterRequest request, ReplicationConfig replication, TransportSecurity security) {
         this.request = request;
         this.security = security;
-        // The same for a repeated request, which so recognises the charter of its first attempt, and with it its token.
-        this.clusterId = (request.getAdminTokenSha256().isEmpty()
-                        ? UUID.randomUUID()
-                        : UUID.nameUUIDFromBytes(request.getAdminTokenSha256().toByteArray()))
-                .toString();
+        this.clusterId = clusterIdOf(request).orElseGet(() -> UUID.randomUUID().toString());
         this.family = request.getFamily().isEmpty()
                 ? Optional.empty()
                 : Optional.of(ClusterSettings.decode(request.getFamily().toByteArray()));
@@ -102,6 +98,18 @@ final class NewCharter implements Founder.Charters {
         Check.argument(
                 !needsFirstAdmin() || request.getAdminTokenSha256().size() == TokenHash.BYTES,
                 "must have the hash of a token for the first admin");
+    }
+
+    /**
+     * The id of the cluster that this request bootstraps; empty if it has no token. A repeated request has the same, and so recognises the cluster of its
+     * first attempt. Otherwise its caller would discard the token of the first admin.
+     */
+    static Optional<String> clusterIdOf(InitClusterRequest request) {
+        return request.getAdminTokenSha256().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        UUID.nameUUIDFromBytes(request.getAdminTokenSha256().toByteArray())
+                                .toString());
     }
 
     /** What {@code family} of a request holds: the settings of a member, without the users. */
@@ -229,12 +237,20 @@ final class NewCharter implements Founder.Charters {
 
     /** Whether this request, or the same one before, has drawn the charter. */
     boolean isOwn(Bytes charter) {
-        return clusterId(charter).equals(clusterId);
+        return isOwnCluster(clusterId(charter));
+    }
+
+    boolean isOwnCluster(String id) {
+        return id.equals(clusterId);
     }
 
     /** @param drawn a charter of this request */
     InitClusterResponse response(Bytes drawn) {
-        ClusterSettings cluster = ClusterSettings.decode(drawn.unsafeArray());
+        return response(ClusterSettings.decode(drawn.unsafeArray()));
+    }
+
+    /** @param cluster that this request has bootstrapped */
+    InitClusterResponse response(ClusterSettings cluster) {
         RingState ring = cluster.ring();
         InitClusterResponse.Builder response = InitClusterResponse.newBuilder()
                 .setClusterId(cluster.clusterId())

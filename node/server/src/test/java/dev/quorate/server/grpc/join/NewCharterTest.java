@@ -3,6 +3,7 @@ package dev.quorate.server.grpc.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.core.founding.FoundingOutcome;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
@@ -10,11 +11,15 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
+import dev.quorate.proto.admin.v1.InitClusterResponse;
+import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.TransportSecurity;
+import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,33 @@ class NewCharterTest {
         assertThat(repeated.isOwn(accepted)).isTrue();
         assertThat(repeated.response(accepted).getNodes(0).getPeerAddress()).isEqualTo("h4:7401");
         assertThat(charter("hash of another token").isOwn(accepted)).isFalse();
+    }
+
+    /** The node that is asked will soon be a member, and then gives the answer. */
+    @Test
+    void aRepeatedRequestIsToWaitIfOnlyAnotherSeedServesItsCluster() {
+        NewCharter first = charter("hash of the token");
+        FoundingOutcome exists = new FoundingOutcome.Exists("h5:7401", first.clusterId(drawn(first)));
+
+        assertThat(refusal(exists, charter("hash of the token"))).isEqualTo("CHANGE_REFUSED");
+        assertThat(refusal(exists, charter("hash of another token"))).isEqualTo("ALREADY_FOUNDED");
+    }
+
+    private static String refusal(FoundingOutcome outcome, NewCharter charter) {
+        List<String> reasons = new ArrayList<>();
+        InitGrpcService.answer(outcome, charter, new StreamObserver<>() {
+            @Override
+            public void onNext(InitClusterResponse response) {}
+
+            @Override
+            public void onError(Throwable failure) {
+                reasons.add(StatusMapping.reasonOf(failure));
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return String.join(", ", reasons);
     }
 
     @Test
