@@ -38,7 +38,11 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Opt
             return new NodeCondition(node, State.HANGING, List.of(elsewhere(node)), Optional.empty());
         }
         if (!probe.serving(node)) {
-            List<String> notes = node.alive() && probe.hasLeft(node) ? List.of(left(node)) : List.of();
+            List<String> notes = node.alive()
+                    ? probe.departure(node).stream()
+                            .map(departure -> departure.note(node))
+                            .toList()
+                    : List.of();
             return new NodeCondition(node, node.alive() ? State.HANGING : State.DOWN, notes, Optional.empty());
         }
         return serving(node, probe.status(node));
@@ -73,11 +77,6 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Opt
     static String silent(ClusterFile.Node node) {
         return node.id() + " serves clients, but does not answer at its administration port " + node.adminAddress()
                 + ". It may be recovering, or its disk may be full";
-    }
-
-    static String left(ClusterFile.Node node) {
-        return node.id() + " has left the cluster. Delete it with 'kvctl dev remove " + node.number()
-                + "' (--cluster NAME for one of several)";
     }
 
     static String elsewhere(ClusterFile.Node node) {

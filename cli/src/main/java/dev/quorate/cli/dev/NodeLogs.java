@@ -43,7 +43,7 @@ final class NodeLogs {
                 ExitCode.FAILURE,
                 node.id() + " ended before it was ready. The end of its log " + folder.log(node) + ":\n" + tail,
                 tail.contains("NODE_REMOVED: " + node.id() + " has left ")
-                        ? NodeCondition.left(node)
+                        ? Departure.LEFT.note(node)
                         : "fix what the log names, then run 'kvctl dev up' again; 'kvctl dev down' stops the other nodes");
     }
 

@@ -14,7 +14,6 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.Member;
-import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
@@ -113,44 +112,34 @@ final class NodeProbe {
         return admin(node, Stubs::getCluster).getNode();
     }
 
-    /** Whether another node knows that it is no member any more. After {@code kvctl cluster leave}, its process runs on. */
-    boolean hasLeft(ClusterFile.Node node) {
+    /** As another node knows it; empty if none knows of any. */
+    Optional<Departure> departure(ClusterFile.Node node) {
         return cluster.nodes().stream()
                 .filter(other -> other.number() != node.number() && other.alive() && !LocalCluster.paused(other))
-                .anyMatch(other -> knowsAsLeft(other, node));
+                .flatMap(other -> ringAt(other).flatMap(ring -> Departure.of(node, ring)).stream())
+                .findFirst();
     }
 
-    private boolean knowsAsLeft(ClusterFile.Node asked, ClusterFile.Node node) {
-        if (!listens(asked.adminPort())) {
-            return false;
+    private Optional<GetClusterResponse> ringAt(ClusterFile.Node node) {
+        if (!listens(node.adminPort())) {
+            return Optional.empty();
         }
         try {
-            GetClusterResponse seen = admin(asked, Stubs::getCluster);
-            // A node that was replaced has not left: it may return under a new id, at its old address.
-            return node.number() < LocalCluster.nextNumber(seen)
-                    && seen.getMembersList().stream()
-                            .filter(member -> member.getStatus() != MemberStatus.MEMBER_STATUS_LEFT)
-                            .noneMatch(member -> member.getId().equals(node.id())
-                                    || member.getAdminAddress().equals(node.adminAddress()));
+            return Optional.of(admin(node, Stubs::getCluster));
         } catch (CommandFailure silent) {
-            return false;
+            return Optional.empty();
         }
     }
 
     /** Whether the node is connected to each of these. */
     boolean reaches(ClusterFile.Node node, Collection<String> ids) {
-        if (!listens(node.adminPort())) {
-            return false;
-        }
-        try {
-            GetClusterResponse seen = admin(node, Stubs::getCluster);
-            return seen.getMembersList().stream()
-                    // A node that was replaced returns under a new id.
-                    .filter(member -> ids.contains(member.getId()) && ClusterChanges.takesPart(member))
-                    .allMatch(Member::getReachable);
-        } catch (CommandFailure notYet) {
-            return false;
-        }
+        return ringAt(node)
+                .filter(seen -> seen.getMembersList().stream()
+                        // A node that was replaced returns under a new id, and nobody connects to a vacant one.
+                        .filter(member ->
+                                ids.contains(member.getId()) && ClusterChanges.takesPart(member) && !member.getVacant())
+                        .allMatch(Member::getReachable))
+                .isPresent();
     }
 
     /**

@@ -41,7 +41,7 @@ final class Readiness {
     private final long giveUpAtNanos;
     private final NodeProbe probe;
 
-    /** Nodes that run, but are no members any more. */
+    /** Nodes that run, but have lost their place: see {@link Departure}. */
     private final List<ClusterFile.Node> left = new ArrayList<>();
 
     /** @param beganNanos when the nodes were started, by {@link System#nanoTime} */
@@ -143,7 +143,7 @@ final class Readiness {
 
     /**
      * Until the nodes are connected and a quorum answers reads through each of them. A node that serves clients may still lack the links that a write needs.
-     * Does not wait for links that the user has cut, or for nodes that are down, are paused or have left.
+     * Does not wait for links that the user has cut, or for nodes that are down, are paused or have lost their place.
      */
     void awaitMesh(List<ClusterFile.Node> started) throws IOException, InterruptedException {
         for (ClusterFile.Node node : cluster.nodes()) {
@@ -170,9 +170,11 @@ final class Readiness {
                         .toList();
                 if (probe.reaches(node, peers) && (!whole || probe.readsFrom(node, quorum))) {
                     connected.add(node);
-                } else if (!started.contains(node) && !probe.serving(node) && probe.hasLeft(node)) {
-                    progress.accept(NodeCondition.left(node));
-                    left.add(node);
+                } else if (!started.contains(node) && !probe.serving(node)) {
+                    probe.departure(node).ifPresent(departure -> {
+                        progress.accept(departure.note(node));
+                        left.add(node);
+                    });
                 }
             }
             waiting.removeAll(connected);

@@ -12,6 +12,7 @@ import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.NodeClock;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.testing.FreePorts;
@@ -28,8 +29,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ReadinessTest {
     @TempDir
@@ -76,14 +81,36 @@ class ReadinessTest {
         assertThat(progress).containsExactly("warning: n1: it refuses\nnext: start the others");
     }
 
-    @Test
-    void nodeThatHasLeftAndStillRunsIsNotAwaitedButNamed() throws Exception {
+    static Stream<Arguments> formerMembers() {
+        Member n2 = Member.newBuilder().setId("n2").build();
+        return Stream.of(
+                Arguments.of(List.of(), "n2 has left", "'kvctl dev remove 2'"),
+                Arguments.of(
+                        List.of(n2.toBuilder()
+                                .setStatus(MemberStatus.MEMBER_STATUS_REMOVED)
+                                .build()),
+                        "n2 was replaced",
+                        "'kvctl dev remove 2 --dead'"),
+                Arguments.of(
+                        List.of(n2.toBuilder()
+                                .setStatus(MemberStatus.MEMBER_STATUS_NORMAL)
+                                .setVacant(true)
+                                .build()),
+                        "n2 is vacant",
+                        "'kvctl dev remove 2 --dead'"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("formerMembers")
+    void nodeThatIsOutOfTheClusterAndStillRunsIsNotAwaitedButNamed(List<Member> entry, String cause, String command)
+            throws Exception {
         Server admin = serve(new ClusterServiceGrpc.ClusterServiceImplBase() {
             @Override
             public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> answer) {
                 answer.onNext(GetClusterResponse.newBuilder()
                         .setNextNodeNumber(4)
                         .addMembers(Member.newBuilder().setId("n1"))
+                        .addAllMembers(entry)
                         .build());
                 answer.onCompleted();
             }
@@ -100,12 +127,24 @@ class ReadinessTest {
             new Readiness(folder, cluster, new NodeLogs(folder), progress::add, System.nanoTime(), Duration.ZERO, probe)
                     .awaitMesh(List.of());
 
-            assertThat(progress).singleElement().asString().contains("n2 has left", "kvctl dev remove 2");
+            assertThat(progress).singleElement().asString().contains(cause, command);
             assertThat(NodeCondition.of(left, probe, false).notes()).isEqualTo(progress);
-            assertThat(probe.hasLeft(joining)).isFalse();
+            assertThat(probe.departure(joining)).isEmpty();
         } finally {
             admin.shutdownNow();
         }
+    }
+
+    @Test
+    void replacedNodeThatHasReturnedUnderANewIdIsAMember() {
+        ClusterFile.Node node = node(2, FreePorts.next(), null);
+        Member.Builder entry = Member.newBuilder().setAdminAddress(node.adminAddress());
+        GetClusterResponse ring = GetClusterResponse.newBuilder()
+                .addMembers(entry.setId("n2").setStatus(MemberStatus.MEMBER_STATUS_REMOVED))
+                .addMembers(entry.setId("n4").setStatus(MemberStatus.MEMBER_STATUS_JOINING))
+                .build();
+
+        assertThat(Departure.of(node, ring)).isEmpty();
     }
 
     @Test
