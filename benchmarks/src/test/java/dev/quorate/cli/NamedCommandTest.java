@@ -95,6 +95,15 @@ class NamedCommandTest {
         assertThat(kvctl("completion", "bash").out()).contains("inspect", "disturb", "throttle", "gossip", "overload");
     }
 
+    /** Here, because only this module has the tools on its class path. */
+    @Test
+    void everyCommandIsInOneSectionOfTheHelp() {
+        assertThat(HelpSections.SECTIONS)
+                .flatExtracting(HelpSections.Section::commands)
+                .containsExactlyInAnyOrderElementsOf(
+                        WHOLE_TREE.root().getSubcommands().keySet());
+    }
+
     @Test
     void helpListsTheTools() {
         assertThat(kvctl("--help").out())

@@ -77,7 +77,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
         description = "Quorate's command line: keys, buckets, clusters, development clusters, measurements.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionCommand.Provider.class,
+        abbreviateSynopsis = true,
         synopsisSubcommandLabel = "COMMAND",
+        optionListHeading = "%nOptions:%n",
         subcommands = {
             DevGroup.class,
             GetCommand.class,
@@ -100,6 +102,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  kvctl put hello world",
             "  kvctl get hello",
             "",
+            "'kvctl COMMAND --help' explains a command.",
             "In all commands, ls and list mean the same, and so do rm and remove.",
             "",
             "Exit codes: 0 ok, 1 failure, 2 usage, 3 cannot connect, 4 not found, 5 too few replicas or nodes that",
@@ -110,7 +113,7 @@ public final class Kvctl {
     /** gRPC logs each connection that fails, which the command itself reports. A field, because a logger without references loses its level. */
     private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
-    /** The commands that help lists after those of the annotation: see {@link #lateCommand}. */
+    /** The commands besides those of the annotation: see {@link #lateCommand}. */
     private static final List<String> LATE_COMMANDS = List.of(
             "incr",
             "txn",
@@ -195,6 +198,7 @@ public final class Kvctl {
                 line.addSubcommand(type);
             }
         }
+        HelpSections.install(line);
         return configured(line, root.options);
     }
 

@@ -23,8 +23,7 @@ class CommandNamesTest {
             new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
     private static final Terminal TERMINAL =
             new Terminal(InputStream.nullInputStream(), NOWHERE, NOWHERE, Map.of(), Path.of(""), false);
-    private static final List<CommandSpec> COMMANDS =
-            below(Kvctl.allCommands(TERMINAL)).toList();
+    static final List<CommandSpec> COMMANDS = below(Kvctl.allCommands(TERMINAL)).toList();
 
     private static Stream<CommandSpec> below(CommandLine parent) {
         return parent.getSubcommands().values().stream()
