@@ -87,11 +87,26 @@ class DevCommandsTest {
         assertThat(kvctl("dev", "up").err()).contains("out of luck").doesNotContain("disk on fire");
     }
 
-    @Test
-    void aClusterForRedisClientsTakesLargeValuesAlsoAtNodesThatJoin() throws IOException {
-        assertThat(kvctl("dev", "up", "--redis", "--clusters", "east,west").err())
-                .contains("for a single cluster");
-        upWithNodesThatEnd("--redis", "--nodes", "1");
+    @ParameterizedTest
+    @CsvSource({
+        "--clusters east;west --redis, for a single cluster",
+        "--max-record 1025KiB, at most 1MiB",
+        "--max-record 0, at most 1MiB",
+        "--max-record 1MB, at most 1MiB",
+        "--max-record 1MiB --from-snapshot friday, excludes --max-record"
+    })
+    void wrongOptionsForTheSizeOfRecordsCreateNothing(String options, String cause) {
+        Run run = kvctl(("dev up " + options.replace(';', ',')).split(" "));
+
+        assertThat(run.exitCode()).isEqualTo(2);
+        assertThat(run.err()).contains(cause);
+        assertThat(folder.resolve(".quorate")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--redis, 1MiB", "--max-record 256KiB, 256KiB", "--redis --max-record 20000, 20000B"})
+    void theSizeOfRecordsAlsoHoldsAtNodesThatJoin(String options, String setting) throws IOException {
+        upWithNodesThatEnd((options + " --nodes 1").split(" "));
         ClusterFolder files = new ClusterFolder(folder.resolve(".quorate/dev"));
         LocalCluster cluster =
                 LocalCluster.existing(files, files.read().orElseThrow(), folder.resolve("kvnode"), line -> {});
@@ -100,7 +115,8 @@ class DevCommandsTest {
 
         assertThat(cluster.file().nodes())
                 .hasSize(2)
-                .allSatisfy(node -> assertThat(files.readConfiguration(node)).contains("maxRecord: \"1MiB\""));
+                .allSatisfy(
+                        node -> assertThat(files.readConfiguration(node)).contains("maxRecord: \"" + setting + "\""));
     }
 
     @Test

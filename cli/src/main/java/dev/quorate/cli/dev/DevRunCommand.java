@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -74,6 +75,9 @@ final class DevRunCommand extends KvctlCommand {
             description = "Time limit for the nodes to become ready. Default: ${DEFAULT-VALUE}.")
     private Duration patience;
 
+    @Mixin
+    private MaxRecordOption maxRecord;
+
     private int commandStatus;
 
     @Override
@@ -87,11 +91,13 @@ final class DevRunCommand extends KvctlCommand {
         List<Bucket> wanted = BucketSpec.parseAll(buckets).stream()
                 .filter(bucket -> !bucket.getName().equals("default"))
                 .toList();
+        NodeConfiguration configuration = NodeConfiguration.single(List.of()).withMaxRecord(maxRecord.bytes());
         Path launcher = DevCommand.launcher(terminal());
         try (Supervisor supervisor = new Supervisor(terminal(), GRACE)) {
             ClusterFolder folder = new ClusterFolder(temporaryFolder());
             try {
-                OptionalInt cancelled = supervisor.prepare(() -> start(folder, launcher, wanted, supervisor));
+                OptionalInt cancelled =
+                        supervisor.prepare(() -> start(folder, configuration, launcher, wanted, supervisor));
                 commandStatus = cancelled.isPresent()
                         ? cancelled.getAsInt()
                         : supervisor
@@ -123,10 +129,15 @@ final class DevRunCommand extends KvctlCommand {
         }
     }
 
-    private void start(ClusterFolder folder, Path launcher, List<Bucket> wanted, Supervisor supervisor)
+    private void start(
+            ClusterFolder folder,
+            NodeConfiguration configuration,
+            Path launcher,
+            List<Bucket> wanted,
+            Supervisor supervisor)
             throws IOException, InterruptedException {
         LocalCluster cluster = LocalCluster.temporary(
-                folder, new LocalCluster.Shape(nodes, heap, proxied), launcher, supervisor::guardAlso);
+                folder, new LocalCluster.Shape(nodes, heap, proxied), configuration, launcher, supervisor::guardAlso);
         try {
             cluster.startAll(patience);
             List<Endpoint> endpoints =

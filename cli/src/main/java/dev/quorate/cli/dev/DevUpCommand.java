@@ -8,6 +8,8 @@ import dev.quorate.cli.autoscale.TimingOptions;
 import dev.quorate.cli.bucket.BucketSpec;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Levels;
@@ -17,6 +19,7 @@ import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.local.RunningClusters;
 import dev.quorate.cli.snapshot.SnapshotParts;
+import dev.quorate.cli.terminal.ByteSize;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
@@ -49,6 +52,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  kvctl dev up",
             "  kvctl dev up --bucket carts:set --bucket sessions:latest,ttl=30m",
+            "  kvctl dev up --max-record 1MiB",
             "  kvctl dev up --secure",
             "  kvctl dev up --redis",
             "  kvctl dev up --from-snapshot /backup/friday --dir /tmp/friday",
@@ -126,8 +130,13 @@ public final class DevUpCommand extends DevCommand {
             names = "--redis",
             description =
                     "Also run 'kvctl redis --independent-keys' on port 6379 or the next free one, with the buckets"
-                            + " redis and redis-1 as databases 0 and 1. A new cluster takes values of up to 1 MiB.")
+                            + " redis and redis-1 as databases 0 and 1. It makes 1MiB the default of --max-record.")
     private boolean redis;
+
+    @Mixin
+    private MaxRecordOption maxRecord;
+
+    private Optional<Integer> maxRecordBytes = Optional.empty();
 
     @Mixin
     private SettingsOptions scaling;
@@ -145,6 +154,7 @@ public final class DevUpCommand extends DevCommand {
         }
         checkPort();
         checkHeap(heap);
+        maxRecordBytes = maxRecord.bytes();
         readBuckets();
         checkNames();
         checkScaling();
@@ -215,6 +225,9 @@ public final class DevUpCommand extends DevCommand {
                 !restores || (nodes == null && !proxied && names.isEmpty() && linked().isEmpty()),
                 "--from-snapshot creates a single cluster with the members of the snapshot, so it excludes --nodes,"
                         + " --proxied and linked clusters");
+        require(
+                !restores || maxRecordBytes.isEmpty(),
+                "--from-snapshot takes the limits of the snapshot, so it excludes --max-record");
         // The autoscaler finds the process of a member by its host label, and these members keep their former labels.
         require(!autoscale || !(restores || isRestored(top())), "--autoscale is not for a cluster from a snapshot");
         return snapshot.read(terminal());
@@ -240,10 +253,11 @@ public final class DevUpCommand extends DevCommand {
 
     private void upSingle() throws Exception {
         boolean isNew = !top().holdsCluster();
-        LocalCluster cluster = start(top(), () -> {
-            NodeConfiguration usual = NodeConfiguration.single(buckets);
-            return redis ? usual.withLargeRecords() : usual;
-        });
+        // Sessions and cached pages of Redis libraries often exceed the default.
+        Optional<Integer> limit =
+                redis ? maxRecordBytes.or(() -> Optional.of(ByteSize.MAX_RECORD_BYTES)) : maxRecordBytes;
+        LocalCluster cluster =
+                start(top(), () -> NodeConfiguration.single(buckets).withMaxRecord(limit));
         if (autoscale || !scaling.isEmpty()) {
             setScaling(cluster, isNew);
         }
@@ -330,7 +344,8 @@ public final class DevUpCommand extends DevCommand {
                 if (!earlier.contains(name)) {
                     folder.setFirstPort(top().firstPort());
                 }
-                LocalCluster cluster = start(folder, () -> clusters.nextConfiguration(name, buckets));
+                LocalCluster cluster = start(
+                        folder, () -> clusters.nextConfiguration(name, buckets).withMaxRecord(maxRecordBytes));
                 if (!earlier.contains(name)) {
                     copyBuckets(clusters, earlier, cluster);
                 }
@@ -426,6 +441,9 @@ public final class DevUpCommand extends DevCommand {
             say("programs need " + top().publicAuthority() + " and " + folder.token()
                     + "; kvctl in this folder is an admin");
         }
+        if (found != null && maxRecordBytes.isPresent()) {
+            requireMaxRecord(cluster, maxRecordBytes.get());
+        }
         if (found != null && !buckets.isEmpty()) {
             try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
                 RingBuckets.require(admin.topology(), buckets, folder);
@@ -442,6 +460,26 @@ public final class DevUpCommand extends DevCommand {
         }
         sayPage(cluster);
         return cluster;
+    }
+
+    /** Asks the nodes, since the user may have edited their files. */
+    private void requireMaxRecord(LocalCluster cluster, int wantedBytes) {
+        List<Endpoint> endpoints =
+                Endpoint.of(cluster.folder(), cluster.file(), cluster.file().nodes());
+        try (ClusterConnection connection =
+                new ClusterConnection(endpoints, options().timeout())) {
+            int bytes = connection
+                    .call(Effect.READS, Stubs::getTopology)
+                    .getLimits()
+                    .getMaxRecordBytes();
+            if (bytes != wantedBytes) {
+                throw CommandFailure.precondition(
+                        "the cluster in " + cluster.folder().root() + " takes records of up to "
+                                + NodeConfiguration.sizeText(bytes) + ", not "
+                                + NodeConfiguration.sizeText(wantedBytes),
+                        OTHER_CLUSTER);
+            }
+        }
     }
 
     private void sayPage(LocalCluster cluster) {

@@ -98,11 +98,21 @@ public final class LocalCluster implements ProxiedNetwork {
     /** Chooses ports and secrets and writes the files; starts nothing. The cluster lasts for one command, so it leaves the ports from 7400 on to others. */
     public static LocalCluster create(ClusterFolder folder, Shape shape, Path launcher, Consumer<String> progress)
             throws IOException {
+        return onTemporaryPorts(folder, shape, NodeConfiguration.single(shape.buckets()), launcher, progress);
+    }
+
+    private static LocalCluster onTemporaryPorts(
+            ClusterFolder folder,
+            Shape shape,
+            NodeConfiguration configuration,
+            Path launcher,
+            Consumer<String> progress)
+            throws IOException {
         List<Integer> ports = FreePorts.temporaryTriples(shape.nodes());
         folder.create();
         // For its proxy, and for nodes that are added.
         folder.setFirstPort(Optional.of(ports.get(ports.size() - 1) + FreePorts.OF_A_NODE));
-        return create(folder, shape, ports, NodeConfiguration.single(shape.buckets()), launcher, progress);
+        return create(folder, shape, ports, configuration, launcher, progress);
     }
 
     static LocalCluster create(
@@ -120,9 +130,10 @@ public final class LocalCluster implements ProxiedNetwork {
      *
      * @param launched receives the id of each process that this object starts
      */
-    static LocalCluster temporary(ClusterFolder folder, Shape shape, Path launcher, LongConsumer launched)
+    static LocalCluster temporary(
+            ClusterFolder folder, Shape shape, NodeConfiguration configuration, Path launcher, LongConsumer launched)
             throws IOException {
-        LocalCluster cluster = create(folder, shape, launcher, line -> {});
+        LocalCluster cluster = onTemporaryPorts(folder, shape, configuration, launcher, line -> {});
         cluster.launched = launched;
         return cluster;
     }
@@ -189,7 +200,7 @@ public final class LocalCluster implements ProxiedNetwork {
         folder.writeSecret(
                 folder.configuration(added),
                 NodeConfiguration.joining(larger, added, new NodeConfiguration.Joining(token, rack, weight))
-                        + NodeConfiguration.largeRecords(
+                        + NodeConfiguration.maxRecordLines(
                                 folder.readConfiguration(cluster.nodes().get(0)))
                         + LocalSecurity.yaml(folder, added));
         folder.write(larger);

@@ -4,6 +4,7 @@ import dev.quorate.cli.cluster.Family;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.Secrets;
 import java.security.SecureRandom;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +27,7 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
     /** Shorter than the default, so that data that moved away soon frees its disk. */
     private static final String TRANSFER = "transfer:\n  purgeDelay: 5s\n";
 
-    /** Sessions and cached pages of Redis libraries often exceed the default. */
-    private static final String LARGE_RECORDS = "replication:\n  maxRecord: \"1MiB\"\n";
+    private static final Pattern MAX_RECORD = Pattern.compile("(?m)^replication:\n  maxRecord: .*\n");
 
     /** With a new token. */
     static NodeConfiguration of(String name, int number, Family family) {
@@ -43,19 +43,28 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
         return of("dev", 1, Family.random(buckets));
     }
 
-    NodeConfiguration withLargeRecords() {
-        Family larger = new Family(
-                family.hashSeed(),
-                family.clusterKey(),
-                family.buckets(),
-                Map.of("maxRecord", "1MiB"),
-                family.storage());
-        return new NodeConfiguration(name, number, larger, joinToken);
+    /** @param bytes empty for the nodes' default */
+    NodeConfiguration withMaxRecord(Optional<Integer> bytes) {
+        if (bytes.isEmpty()) {
+            return this;
+        }
+        Map<String, String> limits = new LinkedHashMap<>(family.replication());
+        limits.put("maxRecord", sizeText(bytes.get()));
+        Family changed = new Family(family.hashSeed(), family.clusterKey(), family.buckets(), limits, family.storage());
+        return new NodeConfiguration(name, number, changed, joinToken);
     }
 
-    /** The lines that {@link #withLargeRecords} has left in the configuration of a member, if any. A node that joins needs them too. */
-    static String largeRecords(String yaml) {
-        return yaml.contains(LARGE_RECORDS) ? LARGE_RECORDS : "";
+    /** Exact, and in the largest unit that allows that. */
+    static String sizeText(int bytes) {
+        return bytes % (1 << 20) == 0
+                ? (bytes >> 20) + "MiB"
+                : bytes % (1 << 10) == 0 ? (bytes >> 10) + "KiB" : bytes + "B";
+    }
+
+    /** The lines that {@link #withMaxRecord} has left in the configuration of a member, if any. A node that joins needs them too. */
+    static String maxRecordLines(String yaml) {
+        Matcher lines = MAX_RECORD.matcher(yaml);
+        return lines.find() ? lines.group() : "";
     }
 
     static String host(ClusterFile.Node node) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.terminal.ByteSize;
 import dev.quorate.cli.terminal.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -12,15 +13,12 @@ import org.jspecify.annotations.Nullable;
  * largest message, the connection breaks instead, and the client could not tell whether the record was written.
  */
 final class RecordLimit {
-    /** The most that replication.maxRecord can be set to. */
-    private static final int LARGEST_SETTING = 1 << 20;
-
     private RecordLimit() {}
 
     /** Why nothing was written, or null when the record may be sent. */
     static @Nullable String refusal(ClusterConnection cluster, Key key, ByteString value) {
         long bytes = (long) key.bytes().size() + value.size();
-        if (bytes <= LARGEST_SETTING) {
+        if (bytes <= ByteSize.MAX_RECORD_BYTES) {
             return null;
         }
         return "key and value together have " + bytes
@@ -30,6 +28,6 @@ final class RecordLimit {
 
     private static long limit(ClusterConnection cluster) {
         int told = cluster.call(Effect.READS, Stubs::getTopology).getLimits().getMaxRecordBytes();
-        return told == 0 ? LARGEST_SETTING : told;
+        return told == 0 ? ByteSize.MAX_RECORD_BYTES : told;
     }
 }

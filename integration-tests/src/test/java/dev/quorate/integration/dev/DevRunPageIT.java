@@ -118,6 +118,20 @@ final class DevRunPageIT {
     }
 
     @Test
+    void aRunCanTakeLargerValues() throws Exception {
+        Files.writeString(shop.resolve("page"), "x".repeat(1_000_000));
+        Ended ended = run("""
+                kvctl dev run --wait 3m --max-record 1MiB -- sh -ec '
+                    kvctl put home @page; kvctl get home >copy
+                    kvctl dev up --max-record 1MiB; kvctl dev up --max-record 64KiB'
+                """);
+
+        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(6);
+        assertThat(ended.err()).contains("takes records of up to 1MiB, not 64KiB");
+        assertThat(Files.readString(shop.resolve("copy")).strip()).hasSize(1_000_000);
+    }
+
+    @Test
     void theNodeDoesNotOutliveAKilledRun() throws Exception {
         Ended ended = run(
                 "exec kvctl dev run --wait 3m -- sh -c 'cat $KVCTL_DEV_DIR/cluster.json >cluster.json; kill -9 $PPID'");
