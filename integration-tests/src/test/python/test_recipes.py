@@ -49,6 +49,39 @@ class RecipesTest(unittest.TestCase):
         self.assertEqual(sum(won), 1)
         self.assertEqual([recipes.claim("alice", str(user)) for user in range(8)], won)
 
+    def test_one_of_several_callers_takes_a_value(self) -> None:
+        for round_ in range(10):
+            recipes.atomic.put("code", str(round_))
+            self.assertEqual([value for value in at_once(8, lambda _: recipes.take("code")) if value is not None], [str(round_)])
+            self.assertIsNone(recipes.atomic.get("code"))
+
+    def test_a_write_between_the_read_and_the_delete_of_a_take_is_noticed(self) -> None:
+        def take_beside(write: Callable[[], object]) -> str | None:
+            recipes.atomic.put("ticket", "old")
+            stale = [recipes.atomic.read("ticket")]
+            write()
+            read = recipes.atomic.read
+            with mock.patch.object(type(recipes.atomic), "read", side_effect=lambda key: stale.pop() if stale else read(key)):
+                return recipes.take("ticket")
+
+        self.assertEqual(take_beside(lambda: recipes.atomic.put("ticket", "")), "")
+        self.assertIsNone(take_beside(lambda: recipes.atomic.delete("ticket")))
+
+    def test_a_put_if_present_brings_no_key_back(self) -> None:
+        for round_ in range(10):
+            key = f"profile {round_}"
+            recipes.atomic.put(key, "first")
+            taken, *stored = at_once(5, lambda n, key=key: recipes.put_if_present(key, str(n)) if n else recipes.take(key))
+            self.assertIn(taken, [str(n) for n, done in enumerate(stored, 1) if done] or ["first"])
+            self.assertFalse(recipes.put_if_present(key, "late"))
+            self.assertIsNone(recipes.atomic.get(key))
+
+    def test_a_put_if_present_sets_the_expiry_and_refuses_an_expired_key(self) -> None:
+        recipes.atomic.put("offer", "first")
+        self.assertTrue(recipes.put_if_present("offer", "brief", ttl=0.2))
+        self.eventually(lambda: recipes.atomic.get("offer") is None)
+        self.assertFalse(recipes.put_if_present("offer", "late"))
+
     def test_a_repeated_request_gets_the_first_result(self) -> None:
         answers_meanwhile: list[str | None] = []
 
