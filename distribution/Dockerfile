@@ -1,9 +1,10 @@
 # docker build -t quorate -f distribution/Dockerfile distribution/target
 # "docker run quorate config template" prints a configuration to mount at /etc/quorate/kvnode.yaml: the package's own would be the same in all containers.
-FROM debian:stable-slim
+# Debian and Java are those that CI tests, which ToolVersionsTest checks.
+FROM debian:12-slim
 RUN useradd --uid 10001 --no-create-home --home-dir /nonexistent quorate
 RUN --mount=type=bind,target=/package apt-get update \
-    && apt-get install -y --no-install-recommends /package/quorate_*_all.deb \
+    && apt-get install -y --no-install-recommends openjdk-17-jre-headless /package/quorate_*_all.deb \
     && rm -r /etc/quorate/kvnode.yaml /var/lib/apt/lists/*
 USER 10001
 VOLUME /var/lib/quorate

@@ -26,6 +26,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: {node-version: 20}
       - uses: azure/setup-helm@v4
+        with: {version: v4.2.0}
       - run: distribution/release
       - name: The tag names the version that was built
         run: ls "target/release/quorate-${GITHUB_REF_NAME#v}.tar.gz"

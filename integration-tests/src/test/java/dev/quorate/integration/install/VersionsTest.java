@@ -69,7 +69,7 @@ final class VersionsTest {
         assertThat(found(file, pattern)).as("the version in %s", file).containsOnly(version);
     }
 
-    private static List<String> found(Path file, String pattern) throws IOException {
+    static List<String> found(Path file, String pattern) throws IOException {
         return Pattern.compile(pattern)
                 .matcher(Files.readString(ThisRelease.CHECKOUT.resolve(file)))
                 .results()
