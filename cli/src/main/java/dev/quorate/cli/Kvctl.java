@@ -105,9 +105,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "'kvctl COMMAND --help' explains a command.",
             "In all commands, ls and list mean the same, and so do rm and remove.",
             "",
-            "Exit codes: 0 ok, 1 failure, 2 usage, 3 cannot connect, 4 not found, 5 too few replicas or nodes that",
-            "refuse work, 6 a precondition did not hold, 7 denied, 8 deadline, 9 some of several failed, 130",
-            "interrupted. Data is on standard output, everything else on standard error."
+            "Exit codes: 0 ok, 1 failure, 2 usage, 3 cannot connect, 4 not found, 5 too few replicas or nodes that"
+                    + " refuse work, 6 a precondition did not hold, 7 denied, 8 deadline, 9 some of several failed, 130"
+                    + " interrupted. Data is on standard output, everything else on standard error."
         })
 public final class Kvctl {
     /** gRPC logs each connection that fails, which the command itself reports. A field, because a logger without references loses its level. */
