@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.quorate.core.node.LifecycleConfig;
-import dev.quorate.core.version.Sibling;
 import dev.quorate.simulation.workload.SteadyWriter;
 import dev.quorate.simulation.world.ClusterSize;
 import dev.quorate.simulation.world.LargeCluster;
@@ -54,10 +53,16 @@ class LargeClusterTest {
         cluster.pass(Duration.ofSeconds(30));
 
         loseAZone();
+        assertThat(writer.failedWrites())
+                .as("writes that the lost zone has cost, at ten a second")
+                .isLessThan(30);
         churn();
         restartInTurn(NODES, NODES, Duration.ofSeconds(3), Duration.ofSeconds(4));
+        assertThat(tombstones() / 3)
+                .as("deleted keys that were not collected under the faults")
+                .isLessThan(writer.deletedKeys() / 2);
         writer.stop();
-        cluster.await("all deleted keys are collected", Duration.ofMinutes(10), this::holdsNoTombstones);
+        cluster.await("all deleted keys are collected", Duration.ofMinutes(10), () -> tombstones() == 0);
         Traffic.Rate after = gossipAtRest();
 
         assertThat(cluster.verdicts().wrong()).as("living nodes declared DOWN").isZero();
@@ -144,11 +149,12 @@ class LargeClusterTest {
                 .toList();
     }
 
-    private boolean holdsNoTombstones() {
+    private long tombstones() {
         return cluster.fleet()
                 .first()
                 .records()
                 .flatMap(record -> record.object().siblings().stream())
-                .allMatch(Sibling::isValue);
+                .filter(sibling -> !sibling.isValue())
+                .count();
     }
 }
