@@ -20,6 +20,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.Compared.SlotRoot;
+import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -196,8 +197,6 @@ public final class Router {
             changes.read(from, page, answer);
         } else if (request instanceof PeerRequest.Ping) {
             answer.accept(own.monitor().pong());
-        } else if (request instanceof PeerRequest.LoopPing ping) {
-            pingLoop(Math.floorMod(ping.loop(), shards.size()), answer);
         } else if (request instanceof PeerRequest.OfTopology || request instanceof PeerRequest.OfMembership) {
             Consumer<PeerReply> here = loops.answerFrom(Loops.FIRST, answer);
             if (!offer(Loops.FIRST, 0, guarded(Loops.FIRST, () -> whole.onPeerRequest(from, request, here)))) {
@@ -214,6 +213,20 @@ public final class Router {
         }
     }
 
+    /**
+     * As {@link #onPeerRequest} on that loop, at which the stream of the sending loop would end. If too much waits there, the request gets no answer, as
+     * in a stream that is not read. A refusal would be a sign of life from a loop that may hang (rules.md C9).
+     */
+    public void onPeerRequestFor(
+            int loop, NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
+        int known = Math.floorMod(loop, shards.size());
+        if (known == range.loop()) {
+            onPeerRequest(from, request, timeout, answer);
+        } else {
+            passRequest(known, shards.get(known).entrance(), from, request, timeout, answer);
+        }
+    }
+
     /** As {@link #onPeerRequest}, for a node of another cluster. */
     public void onLinkRequest(ClusterGreeting from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.OfCollection step
@@ -223,13 +236,6 @@ public final class Router {
         } else {
             gateway.onRequest(from, request, timeout, answer);
         }
-    }
-
-    /** If too much waits for that loop, the ping gets no answer. A refusal would be a sign of life from a loop that may hang (rules.md C9). */
-    private void pingLoop(int loop, Consumer<PeerReply> answer) {
-        Shard shard = shards.get(loop);
-        Consumer<PeerReply> here = loops.answerFrom(loop, answer);
-        loops.offer(loop, 0, () -> here.accept(shard.monitor().pong()));
     }
 
     /** The bucket decides the hash of a key, and so its loop. A loop that was chosen without it could update a record of another one (groups.md Q9). */
@@ -339,8 +345,19 @@ public final class Router {
     private void toShard(int loop, NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
         if (loop == range.loop()) {
             own.onPeerRequest(from, request, timeout, answer);
-            return;
+        } else if (!passRequest(loop, shards.get(loop)::onPeerRequest, from, request, timeout, answer)) {
+            answer.accept(PeerReply.Refused.OVERLOADED);
         }
+    }
+
+    /** Gives the request to a receiver on another loop; returns false if too much waits for that loop. */
+    private boolean passRequest(
+            int loop,
+            OwnNode receiver,
+            NodeId from,
+            PeerRequest request,
+            Duration timeout,
+            Consumer<PeerReply> answer) {
         Shard shard = shards.get(loop);
         long deadlineNanos = node.clock().nanos() + own.bounded(timeout).toNanos();
         Consumer<PeerReply> here = reply -> {
@@ -361,12 +378,10 @@ public final class Router {
             if (left.isZero()) {
                 here.accept(PeerReply.Refused.OVERLOADED);
             } else {
-                shard.onPeerRequest(from, request, left, here);
+                receiver.onPeerRequest(from, request, left, here);
             }
         };
-        if (!offer(loop, request.valueBytes(), guarded(loop, begin))) {
-            answer.accept(PeerReply.Refused.OVERLOADED);
-        }
+        return offer(loop, request.valueBytes(), guarded(loop, begin));
     }
 
     /** As a bare task of that loop, a request that throws would end the process. */

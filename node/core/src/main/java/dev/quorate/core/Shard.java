@@ -189,6 +189,11 @@ public final class Shard {
         router = entrance;
     }
 
+    /** The {@link Router} of this loop. */
+    OwnNode entrance() {
+        return router;
+    }
+
     /** Reads the stored state. Call when the stored ring is known. */
     CompletionStage<Void> recall(Set<Table> lostTables) {
         return clockMark

@@ -78,12 +78,7 @@ class RouterTest {
     void startAndWrite() {
         core = new NodeCore(SingleNode.CONFIG, List.of(first.ports(), second.ports()));
         assertThat(settled(core.start())).isCompleted();
-        key = IntStream.range(0, 100)
-                .mapToObj(number -> Bytes.utf8("k" + number))
-                .filter(each ->
-                        new KeyHasher(SingleNode.SECRET).hash(new Key(1, each)).slot(1) == 1)
-                .findFirst()
-                .orElseThrow();
+        key = keyOfLoop(1);
         put = new ClientWrite(
                 "default",
                 key,
@@ -195,6 +190,50 @@ class RouterTest {
         assertThat(write.get()).isCompletedWithValueMatching(result -> failedWith(result, Failure.Kind.OVERLOADED));
         settle();
         assertThat(write.get()).isNotDone();
+    }
+
+    @Test
+    void aRelayedRequestOfAnyKindIsAnsweredOnlyByWayOfItsLoop() {
+        List<PeerRequest> requests = List.of(
+                PeerRequest.Ping.INSTANCE,
+                new PeerRequest.AskHintCredits(1, 1),
+                new PeerRequest.AskLinkBacklog(2),
+                PeerRequest.AskDisk.INSTANCE,
+                new PeerRequest.Inspect(new Key(1, keyOfLoop(0))),
+                new PeerRequest.Inspect(new Key(1, key)));
+        List<PeerReply> replies = new ArrayList<>();
+
+        requests.forEach(
+                request -> core.router().onPeerRequestFor(1, SELF, request, Duration.ofSeconds(1), replies::add));
+        first.run();
+        assertThat(replies).isEmpty();
+        settle();
+
+        assertThat(replies).hasSameSizeAs(requests).hasAtLeastOneElementOfType(PeerReply.HintCredits.class);
+        assertThat(replies).filteredOn(PeerReply.Inspected.class::isInstance).hasSize(2);
+    }
+
+    @Test
+    void aLoopThatHangsRefusesNoRelayedRequestHoweverManyWait() {
+        List<PeerReply> replies = new ArrayList<>();
+        PeerRequest request = new PeerRequest.Inspect(new Key(1, key));
+
+        for (int sent = 0; sent < 20_000; sent++) {
+            core.router().onPeerRequestFor(1, SELF, request, Duration.ofSeconds(1), replies::add);
+        }
+        first.run();
+
+        assertThat(replies).isEmpty();
+        assertThat(second.tasks.size()).isLessThan(17_000);
+    }
+
+    private static Bytes keyOfLoop(int loop) {
+        return IntStream.range(0, 100)
+                .mapToObj(number -> Bytes.utf8("k" + number))
+                .filter(each ->
+                        new KeyHasher(SingleNode.SECRET).hash(new Key(1, each)).slot(1) == loop)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static boolean failedWith(Result<ClientAnswer> result, Failure.Kind kind) {

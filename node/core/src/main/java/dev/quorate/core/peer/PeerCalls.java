@@ -343,15 +343,8 @@ public final class PeerCalls {
         call.connection = deferred
                 ? transport.sendDeferred(peer, id, request, timeout)
                 : transport.send(peer, id, request, timeout);
-        if (call.connection == PeerTransport.NOT_SENT) {
-            pending.remove(call);
-            waiter.failed(CallFailure.NOT_SENT);
-            return;
-        }
-        if (call.connection == PeerTransport.TOO_LARGE) {
-            // The answer that the peer would give if it could read the request.
-            pending.remove(call);
-            waiter.answered(new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
+        if (call.connection == PeerTransport.NOT_SENT || call.connection == PeerTransport.TOO_LARGE) {
+            endUnsent(call, call.connection);
             return;
         }
         health.asked(call.known);
@@ -362,6 +355,16 @@ public final class PeerCalls {
         call.renewalsLeft =
                 request.waitsForBusyLine() ? MAX_WAIT_FOR_LINE.toNanos() / Math.max(1, timeout.toNanos()) : 0;
         call.timeout = wheel.after(timeout, call);
+    }
+
+    private void endUnsent(Pending call, long reason) {
+        pending.remove(call);
+        if (reason == PeerTransport.TOO_LARGE) {
+            // The answer that the peer would give if it could read the request.
+            call.waiter.answered(new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
+        } else {
+            call.waiter.failed(CallFailure.NOT_SENT);
+        }
     }
 
     /** The same with two callbacks, of which exactly one is called. */
@@ -402,6 +405,20 @@ public final class PeerCalls {
         health.answered(call.known, operationId, reply);
         lastAnswerNanos = call.known.heardAtNanos();
         call.waiter.answered(reply);
+    }
+
+    /**
+     * The transport had taken the request, but it has not left this process and will not. That is no sign of life of the peer.
+     *
+     * @param reason {@link PeerTransport#NOT_SENT} or {@link PeerTransport#TOO_LARGE}
+     */
+    public void onUnsent(long operationId, long reason) {
+        Pending call = pending.get(operationId);
+        if (call != null) {
+            call.timeout.cancel();
+            health.unsent(call.known);
+            endUnsent(call, reason);
+        }
     }
 
     /** The transport has given the connection up: its unanswered calls fail. */

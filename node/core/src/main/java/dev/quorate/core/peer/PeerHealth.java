@@ -267,6 +267,12 @@ final class PeerHealth {
         peer.writePace.timedOut(operationId, clock.nanos());
     }
 
+    /** A waiting request has not left after all. If it was timed, its time would count against the peer. */
+    void unsent(Health peer) {
+        gaveUp(peer);
+        peer.interruptPaces();
+    }
+
     /** A waiting request has ended without an answer. */
     void gaveUp(Health peer) {
         Check.state(peer.outstanding > 0, "more calls to a peer ended than began");

@@ -438,9 +438,6 @@ public sealed interface PeerRequest {
         public static final Ping INSTANCE = new Ping();
     }
 
-    /** A {@link Ping} that this event loop answers, whichever loop receives it (rules.md C9). Earlier releases take it for a plain ping. */
-    record LoopPing(int loop) implements PeerRequest {}
-
     /** Failure detection and gossip. */
     sealed interface OfMembership extends PeerRequest {}
 

@@ -139,6 +139,15 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
     }
 
     @Override
+    public void onUnsent(NodeId peer, long operationId, long reason) {
+        try {
+            router.peers().onUnsent(operationId, reason);
+        } catch (RuntimeException defect) {
+            context.defects().note("unsent request to " + peer, defect);
+        }
+    }
+
+    @Override
     public void onConnectionLost(NodeId peer, long connection) {
         try {
             router.onConnectionLost(peer, connection);

@@ -72,7 +72,7 @@ final class LoopServer {
                 addressBook,
                 network,
                 monitoring
-                        .before(context.loop(), core.router(index)::onPeerRequest)
+                        .before(context.loop(), core.router(index)::onPeerRequestFor)
                         .minding(listeners.standstill()));
         this.kv = new KvGrpcService(
                 operations,

@@ -118,14 +118,14 @@ final class NodeMonitoring {
 
     /** Answers the polls of other members that arrive at a loop, and passes all other requests on. */
     PeerGrpcService.Requests before(NettyEventLoop loop, PeerGrpcService.Requests core) {
-        return (from, request, timeout, answer) -> {
+        return (named, from, request, timeout, answer) -> {
             if (request instanceof PeerRequest.AskLoad) {
                 Consumer<PeerReply> there = loop.loops().answerFrom(Loops.FIRST, answer);
                 if (!loop.loops().offer(Loops.FIRST, 0, () -> poll.report(there))) {
                     answer.accept(PeerReply.Refused.OVERLOADED);
                 }
             } else {
-                core.onPeerRequest(from, request, timeout, answer);
+                core.onPeerRequest(named, from, request, timeout, answer);
             }
         };
     }

@@ -14,6 +14,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import dev.quorate.core.Shard;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.proto.admin.v1.GetHotKeysRequest;
@@ -25,6 +26,7 @@ import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
+import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.SourcePorts;
 import dev.quorate.testing.Patience;
@@ -176,6 +178,7 @@ class SeveralLoopsTest {
                     .filter(other -> !monitored.contains(other))
                     .findFirst()
                     .orElseThrow();
+            awaitNodes().until(() -> isAnswering(caller, 1, peer));
             CompletableFuture<Void> hangs = new CompletableFuture<>();
             try {
                 nodes.node(peer.number())
@@ -190,6 +193,7 @@ class SeveralLoopsTest {
                                 }));
                 hangs.join();
 
+                assertThat(relaysAPing(caller, 1, peer)).isTrue();
                 assertThat(ping(caller, 1, peer, Duration.ofSeconds(1))).isFalse();
                 awaitNodes().until(() -> !isAnswering(caller, 1, peer));
                 awaitNodes().until(() -> ping(caller, 0, peer, Patience.LIMIT));
@@ -199,13 +203,27 @@ class SeveralLoopsTest {
 
             awaitNodes().until(() -> isAnswering(caller, 1, peer));
             assertThat(ping(caller, 1, peer, Patience.LIMIT)).isTrue();
-            assertThat(nodes.metric(1, "quorate_peer_requests_relayed_total")).isPositive();
             assertThat(nodes.fatal).isEmpty();
         }
     }
 
     private static boolean isAnswering(NodeProcess node, int loop, NodeId peer) throws InterruptedException {
         return askLoop(node, loop, shard -> shard.replica().node().peers().answering(peer));
+    }
+
+    /** Nothing else is sent between the two readings, since they are in one task of the loop. */
+    private static boolean relaysAPing(NodeProcess node, int loop, NodeId peer) throws InterruptedException {
+        CompletableFuture<Boolean> relayed = new CompletableFuture<>();
+        node.withCore(core -> {
+            NodeContext context = core.shards().get(loop).replica().node();
+            LoopMetrics metrics = (LoopMetrics) context.metrics();
+            context.loop().execute(() -> {
+                long before = metrics.value("peer_requests_relayed_total");
+                context.peers().call(peer, PeerRequest.Ping.INSTANCE, Duration.ofSeconds(1), PeerCalls.NO_WAITER);
+                relayed.complete(metrics.value("peer_requests_relayed_total") == before + 1);
+            });
+        });
+        return relayed.join();
     }
 
     /** Returns whether the peer has answered. */

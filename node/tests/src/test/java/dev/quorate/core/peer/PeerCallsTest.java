@@ -94,6 +94,25 @@ class PeerCallsTest {
     }
 
     @Test
+    void aRequestThatTurnsOutUnsentEndsOnceAndIsNoSignOfLife() {
+        ask(PEER, LONG);
+        time.pass(Duration.ofSeconds(3));
+        outcomes.clear();
+
+        for (long reason : List.of(PeerTransport.NOT_SENT, PeerTransport.TOO_LARGE)) {
+            ask(PEER, LONG);
+            calls.onUnsent(last().id(), reason);
+            calls.onUnsent(last().id(), reason);
+            assertThat(calls.reachable(PEER)).isFalse();
+        }
+        time.pass(Duration.ofSeconds(3));
+
+        assertThat(outcomes)
+                .containsExactly(
+                        PeerCalls.CallFailure.NOT_SENT, new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
+    }
+
+    @Test
     void aSilentPeerIsUsedAgainOnceItAnswersAPing() {
         ask(PEER, LONG);
         time.pass(Duration.ofSeconds(3));

@@ -90,7 +90,7 @@ final class ClusterStream implements Counterpart {
 
     void call(PeerRequest request, Duration timeout, PeerCalls.Waiter waiter) {
         long id = ++lastOperationId;
-        long sent = connector.send(id, request, timeout, false);
+        long sent = connector.send(id, WireOperation.LOOP_OF_STREAM, request, timeout, false);
         if (sent == PeerTransport.NOT_SENT) {
             waiter.failed(PeerCalls.CallFailure.NOT_SENT);
         } else if (sent == PeerTransport.TOO_LARGE) {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FollowingTransport implements PeerTransport {
     /** Above these bits, the id of an operation that the first loop sends has the loop that waits for it. */
-    static final int ID_BITS = 56;
+    private static final int ID_BITS = 56;
 
     private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(1);
     private static final int NO_SHARE = -1;
@@ -29,11 +28,11 @@ public final class FollowingTransport implements PeerTransport {
      *
      * @param connection its number; 0 if there is none
      * @param peerLoops 0 for an earlier release, which keeps only one stream of each peer
-     * @param routesPings whether the peer passes a {@link PeerRequest.LoopPing} to its loop
+     * @param routesOperations whether the peer passes a relayed request to the loop that it names
      * @param problem why it takes no requests; empty if it does
      */
     record FirstStream(
-            long connection, String address, int level, int peerLoops, boolean routesPings, String problem) {}
+            long connection, String address, int level, int peerLoops, boolean routesOperations, String problem) {}
 
     /** The state of this loop's own stream to a peer. Only {@code OPEN} sends over it. */
     private enum Phase {
@@ -49,19 +48,18 @@ public final class FollowingTransport implements PeerTransport {
     private static final class Route {
         final NodeId peer;
         final StreamPolicy.Demand demand;
+        final RelayedCalls relayed;
         FirstStream first;
         Phase phase = Phase.CLOSED;
         long drainingSinceNanos;
         /** As the first loop has heard it. */
         int share = NO_SHARE;
 
-        int relayedUnanswered;
-        long relayedAtNanos;
-
-        Route(NodeId peer, FirstStream first, StreamPolicy.Demand demand) {
+        Route(NodeId peer, FirstStream first, StreamPolicy policy) {
             this.peer = peer;
             this.first = first;
-            this.demand = demand;
+            this.demand = policy.newDemand();
+            this.relayed = new RelayedCalls(policy::nanos);
         }
     }
 
@@ -93,7 +91,7 @@ public final class FollowingTransport implements PeerTransport {
     void learn(NodeId peer, @Nullable FirstStream now) {
         Route route = now == null
                 ? routes.remove(peer)
-                : routes.computeIfAbsent(peer, unknown -> new Route(peer, now, policy.newDemand()));
+                : routes.computeIfAbsent(peer, unknown -> new Route(peer, now, policy));
         if (route == null) {
             return;
         }
@@ -104,7 +102,7 @@ public final class FollowingTransport implements PeerTransport {
         if (former != 0 && (now == null || now.connection != former)) {
             // The own stream may lead to a process that the first loop has given up. The demand stays for the next one.
             route.phase = Phase.CLOSED;
-            route.relayedUnanswered = 0;
+            route.relayed.clear();
             route.share = NO_SHARE;
             own.partFrom(peer);
             own.events().onConnectionLost(peer, former);
@@ -116,12 +114,39 @@ public final class FollowingTransport implements PeerTransport {
 
     /** An answer that came to the first loop. The peer's time must be known before it (clocks.md Z6). */
     void answered(NodeId peer, long connection, long taggedId, PeerReply reply, long clusterMillis) {
-        Route route = routes.get(peer);
-        if (route != null && route.first.connection == connection && route.relayedUnanswered > 0) {
-            route.relayedUnanswered--;
-        }
+        long operationId = endRelayed(peer, taggedId);
+        countAnswer(peer, reply);
         own.events().onTime(clusterMillis);
-        own.events().onPeerReply(peer, connection, taggedId & (1L << ID_BITS) - 1, reply);
+        own.events().onPeerReply(peer, connection, operationId, reply);
+    }
+
+    /** The first loop has not sent a request. */
+    void unsent(NodeId peer, long taggedId, long reason) {
+        own.events().onUnsent(peer, endRelayed(peer, taggedId), reason);
+    }
+
+    /** Returns the id by which core knows the request. */
+    private long endRelayed(NodeId peer, long taggedId) {
+        long operationId = taggedId & (1L << ID_BITS) - 1;
+        Route route = routes.get(peer);
+        if (route != null) {
+            route.relayed.remove(operationId);
+        }
+        return operationId;
+    }
+
+    /** The loop that waits for the answer. */
+    static int loopOf(long taggedId) {
+        return (int) (taggedId >>> ID_BITS);
+    }
+
+    /** An answer has come, on either way. */
+    void countAnswer(NodeId peer, PeerReply reply) {
+        long weight = StreamPolicy.weightOf(reply);
+        Route route = weight == 0 ? null : routes.get(peer);
+        if (route != null && route.demand.record(weight) && route.phase != Phase.OPEN) {
+            review(route);
+        }
     }
 
     /** The first loop has heard it. An own stream brings it sooner. */
@@ -141,18 +166,15 @@ public final class FollowingTransport implements PeerTransport {
      */
     void lineIsBusy(NodeId peer) {
         Route route = routes.get(peer);
-        if (route == null || !awaitsRelayed(route)) {
+        if (route == null || !route.relayed.anyWaits()) {
             return;
         }
         route.demand.renew();
         review(route);
         if (!own.hasTried(peer) || own.reachable(peer)) {
+            route.relayed.prolong();
             own.events().onLineBusy(peer);
         }
-    }
-
-    private boolean awaitsRelayed(Route route) {
-        return route.relayedUnanswered > 0 && !policy.hasDrainTimedOut(route.relayedAtNanos);
     }
 
     @Override
@@ -175,8 +197,8 @@ public final class FollowingTransport implements PeerTransport {
         if (!own.isRunning() || route.first.connection == 0 || route.first.peerLoops == 0) {
             return;
         }
-        // Without routed pings, only an own stream shows that the peer's loop hangs (rules.md C9).
-        boolean required = !route.first.routesPings;
+        // Without routed requests, only an own stream shows that the peer's loop hangs (rules.md C9).
+        boolean required = !route.first.routesOperations;
         if (monitored.contains(route.peer)) {
             route.demand.renew();
         }
@@ -206,7 +228,7 @@ public final class FollowingTransport implements PeerTransport {
             }
             route.phase = Phase.OPENING;
             own.streamMetrics.opened().increment();
-            own.meet(new TreeMap<>(Map.of(route.peer, new PeerRoute(List.of(route.first.address), true))));
+            own.connect(route.peer, new PeerRoute(List.of(route.first.address), true), route.first.peerLoops);
         }
     }
 
@@ -226,10 +248,10 @@ public final class FollowingTransport implements PeerTransport {
         }
     }
 
-    /** Whether requests go over the own stream. One that cannot be opened leaves them with the first loop, if pings are routed there. */
+    /** Whether requests go over the own stream. One that cannot be opened leaves them with the first loop, if the peer routes them. */
     private boolean isDirect(Route route) {
         if (route.phase == Phase.OPENING
-                && (route.first.routesPings ? own.reachable(route.peer) : own.hasTried(route.peer))) {
+                && (route.first.routesOperations ? own.reachable(route.peer) : own.hasTried(route.peer))) {
             route.phase = Phase.OPEN;
         }
         return route.phase == Phase.OPEN;
@@ -274,7 +296,7 @@ public final class FollowingTransport implements PeerTransport {
     public void hurry(NodeId peer) {
         own.hurry(peer);
         Route route = routes.get(peer);
-        if (route != null && awaitsRelayed(route)) {
+        if (route != null && route.relayed.anyWaits()) {
             loops.offer(Loops.FIRST, 0, () -> first.hurry(peer));
         }
     }
@@ -296,16 +318,16 @@ public final class FollowingTransport implements PeerTransport {
         NodeId peer = route.peer;
         FirstStream stream = route.first;
         long taggedId = (long) loop << ID_BITS | operationId;
-        // The peer's first loop must not answer for the loop that serves the requests of this one (rules.md C9).
-        PeerRequest relayed = request instanceof PeerRequest.Ping
-                ? new PeerRequest.LoopPing(PeerConnector.matchingLoop(own.context.loop(), stream.peerLoops))
-                : request;
-        Runnable task = () -> first.relay(peer, stream.connection, taggedId, relayed, timeout, deferred);
+        // The peer keeps hint credits and backlogs for each loop, and its first loop must not answer for one that hangs
+        // (rules.md C9).
+        int peerLoop = PeerConnector.matchingLoop(own.context.loop(), stream.peerLoops);
+        long deadlineNanos = own.context.clock().nanos() + timeout.toNanos();
+        Runnable task =
+                () -> first.relay(peer, stream.connection, taggedId, peerLoop, request, deadlineNanos, deferred);
         if (!stream.problem.isEmpty() || !loops.offer(Loops.FIRST, request.valueBytes(), task)) {
             return NOT_SENT;
         }
-        route.relayedUnanswered = awaitsRelayed(route) ? route.relayedUnanswered + 1 : 1;
-        route.relayedAtNanos = policy.nanos();
+        route.relayed.add(operationId, timeout, request.waitsForBusyLine());
         own.streamMetrics.relayed().increment();
         return stream.connection;
     }

@@ -93,8 +93,6 @@ final class PeerCodec {
             operation.setAskLoad(AskLoad.getDefaultInstance());
         } else if (request instanceof PeerRequest.Ping) {
             operation.setPing(Ping.getDefaultInstance());
-        } else if (request instanceof PeerRequest.LoopPing ping) {
-            operation.setPing(Ping.newBuilder().setLoop(ping.loop()));
         } else if (request instanceof PeerRequest.AskDisk) {
             operation.setPing(Ping.newBuilder().setAboutDisk(true));
         } else if (request instanceof PeerRequest.CatchUp catchUp) {

@@ -213,7 +213,7 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
         return address + " has not answered for " + liveness.quietMillis() + " ms";
     }
 
-    long send(long operationId, PeerRequest request, Duration timeout, boolean deferred) {
+    long send(long operationId, int namedLoop, PeerRequest request, Duration timeout, boolean deferred) {
         if (!usable()) {
             return PeerTransport.NOT_SENT;
         }
@@ -221,7 +221,7 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
             transport.queueFull.increment();
             return PeerTransport.NOT_SENT;
         }
-        WireOperation operation = new WireOperation(operationId, request, timeout);
+        WireOperation operation = new WireOperation(operationId, namedLoop, request, timeout);
         if (operation.size() > largestOperation) {
             transport.tooLarge.increment();
             return PeerTransport.TOO_LARGE;

@@ -79,7 +79,7 @@ final class PeerConnector {
     /** As the peer has said; until then it is taken to be like this node. 0 for an earlier release. */
     private int peerLoops;
 
-    private boolean routesPings;
+    private boolean routesOperations;
     /** Requests of the present connection, including those whose callers have given up. */
     private long unanswered;
 
@@ -95,6 +95,11 @@ final class PeerConnector {
         this.outage = new LastingProblem(context.clock());
         this.peerLoops = context.loop().siblings().size();
         this.downSinceNanos = context.clock().nanos();
+    }
+
+    /** Call before {@link #connect} if the number is known, which saves a connection that ends at the wrong loop. */
+    void expectLoops(int ofPeer) {
+        peerLoops = ofPeer;
     }
 
     void connect() {
@@ -222,7 +227,8 @@ final class PeerConnector {
 
     FollowingTransport.FirstStream describe() {
         long number = connection != null && connection.isEstablished() ? connection.number() : 0;
-        return new FollowingTransport.FirstStream(number, found, level, peerLoops, routesPings, unreachableBecause());
+        return new FollowingTransport.FirstStream(
+                number, found, level, peerLoops, routesOperations, unreachableBecause());
     }
 
     /** The other loops would repeat what the first one says about a peer. */
@@ -265,9 +271,11 @@ final class PeerConnector {
         return now.isEmpty() ? because : now;
     }
 
-    long send(long operationId, PeerRequest request, Duration timeout, boolean deferred) {
+    long send(long operationId, int namedLoop, PeerRequest request, Duration timeout, boolean deferred) {
         PeerConnection current = connection;
-        long sent = current == null ? PeerTransport.NOT_SENT : current.send(operationId, request, timeout, deferred);
+        long sent = current == null
+                ? PeerTransport.NOT_SENT
+                : current.send(operationId, namedLoop, request, timeout, deferred);
         if (sent != PeerTransport.NOT_SENT && sent != PeerTransport.TOO_LARGE) {
             unanswered++;
         }
@@ -286,7 +294,7 @@ final class PeerConnector {
     /** The peer has accepted the greeting. */
     void established(PeerGreeting answer) {
         level = ClusterIdentity.levelOf(answer.getLevel());
-        routesPings = answer.getRoutesPings();
+        routesOperations = answer.getRoutesOperations();
         refused = false;
         tried = true;
         delay = FIRST_RETRY;

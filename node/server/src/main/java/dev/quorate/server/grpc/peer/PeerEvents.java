@@ -8,6 +8,9 @@ import dev.quorate.server.grpc.ConnectionEnd;
 public interface PeerEvents {
     void onPeerReply(NodeId peer, long connection, long operationId, PeerReply reply);
 
+    /** A relayed request has not left the first loop. See {@link dev.quorate.core.peer.PeerCalls#onUnsent}. */
+    void onUnsent(NodeId peer, long operationId, long reason);
+
     void onConnectionLost(NodeId peer, long connection);
 
     /** The peer asks for this share of its keys, from 0 to 100. */

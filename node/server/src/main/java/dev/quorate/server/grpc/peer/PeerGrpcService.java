@@ -46,15 +46,16 @@ public final class PeerGrpcService implements BindableService {
 
     /** Takes a peer's request; {@code answer} is called at most once. */
     public interface Requests {
-        void onPeerRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
+        /** @param loop that shall take it: the one of the stream, unless the sender has relayed the request */
+        void onPeerRequest(int loop, NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
 
         /** Refuses a forwarded write whose sender may have given up while this loop stood still. A sender that still waits asks the next owner. */
         default Requests minding(Standstill standstill) {
-            return (from, request, timeout, answer) -> {
+            return (loop, from, request, timeout, answer) -> {
                 if (request instanceof PeerRequest.ForwardWrite && standstill.refusesWrite(timeout)) {
                     answer.accept(PeerReply.Refused.OVERLOADED);
                 } else {
-                    onPeerRequest(from, request, timeout, answer);
+                    onPeerRequest(loop, from, request, timeout, answer);
                 }
             };
         }

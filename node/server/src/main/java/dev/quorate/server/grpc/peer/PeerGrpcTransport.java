@@ -139,38 +139,47 @@ public final class PeerGrpcTransport implements PeerTransport {
 
     private void tellFollowers(Consumer<FollowingTransport> news) {
         for (int loop = 1; loop <= followers.size(); loop++) {
-            FollowingTransport follower = followers.get(loop - 1);
-            context.loop().loops().send(loop, () -> news.accept(follower));
+            tellFollower(loop, news);
         }
     }
 
-    /** Sends the request of another loop over that connection, or refuses it. */
-    void relay(NodeId peer, long connection, long taggedId, PeerRequest request, Duration timeout, boolean deferred) {
+    private void tellFollower(int loop, Consumer<FollowingTransport> news) {
+        FollowingTransport follower = followers.get(loop - 1);
+        context.loop().loops().send(loop, () -> news.accept(follower));
+    }
+
+    /**
+     * Sends the request of another loop over that connection, or tells that loop that it was not sent. The time that it has waited for this loop is
+     * lost, or the peer could begin a write that its sender has given up (limping.md K10).
+     */
+    void relay(
+            NodeId peer,
+            long connection,
+            long taggedId,
+            int peerLoop,
+            PeerRequest request,
+            long deadlineNanos,
+            boolean deferred) {
         PeerConnection present = connectionTo(peer);
-        long sent = present == null || present.number() != connection
+        long leftNanos = deadlineNanos - context.clock().nanos();
+        long sent = present == null || present.number() != connection || leftNanos <= 0
                 ? NOT_SENT
-                : send(peer, taggedId, request, timeout, deferred);
-        if (sent == TOO_LARGE) {
-            passAnswer(peer, connection, taggedId, new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE), 0);
-        } else if (sent == NOT_SENT && !(request instanceof PeerRequest.LoopPing)) {
-            // A refused ping would count as a sign of life of the peer.
-            passAnswer(peer, connection, taggedId, PeerReply.Refused.OVERLOADED, 0);
+                : send(peer, taggedId, peerLoop, request, Duration.ofNanos(leftNanos), deferred);
+        if (sent == NOT_SENT || sent == TOO_LARGE) {
+            tellFollower(FollowingTransport.loopOf(taggedId), follower -> follower.unsent(peer, taggedId, sent));
         }
     }
 
     void answered(NodeId peer, long connection, long operationId, PeerReply reply) {
-        passAnswer(peer, connection, operationId, reply, heardMillis);
-    }
-
-    private void passAnswer(NodeId peer, long connection, long operationId, PeerReply reply, long clusterMillis) {
-        int loop = (int) (operationId >>> FollowingTransport.ID_BITS);
+        int loop = FollowingTransport.loopOf(operationId);
         if (loop == 0 || loop > followers.size()) {
+            if (following != null) {
+                following.countAnswer(peer, reply);
+            }
             events().onPeerReply(peer, connection, operationId, reply);
         } else {
-            FollowingTransport follower = followers.get(loop - 1);
-            context.loop()
-                    .loops()
-                    .send(loop, () -> follower.answered(peer, connection, operationId, reply, clusterMillis));
+            long clusterMillis = heardMillis;
+            tellFollower(loop, follower -> follower.answered(peer, connection, operationId, reply, clusterMillis));
         }
     }
 
@@ -186,7 +195,7 @@ public final class PeerGrpcTransport implements PeerTransport {
         return connector != null && connector.awaitsAnswers();
     }
 
-    /** Ends the connection to a member, until the next {@link #meet}. */
+    /** Ends the connection to a member, until the next {@link #connect}. */
     void closeIdle(NodeId peer) {
         PeerConnector connector = connectors.remove(peer);
         if (connector != null) {
@@ -226,12 +235,20 @@ public final class PeerGrpcTransport implements PeerTransport {
             PeerConnector known = connectors.get(peer);
             if (known != null) {
                 known.moveTo(route);
-            } else if (newConnector != null) {
-                PeerConnector connector = newConnector.apply(peer, route);
-                connectors.put(peer, connector);
-                connector.connect();
+            } else {
+                connect(peer, route, context.loop().siblings().size());
             }
         });
+    }
+
+    /** Connects to a peer that has no connector yet. */
+    void connect(NodeId peer, PeerRoute route, int peerLoops) {
+        if (newConnector != null) {
+            PeerConnector connector = newConnector.apply(peer, route);
+            connectors.put(peer, connector);
+            connector.expectLoops(peerLoops);
+            connector.connect();
+        }
     }
 
     /** A peer has connected to this node and reported its address. Call on the loop. */
@@ -307,8 +324,13 @@ public final class PeerGrpcTransport implements PeerTransport {
     }
 
     long send(NodeId peer, long operationId, PeerRequest request, Duration timeout, boolean deferred) {
+        return send(peer, operationId, WireOperation.LOOP_OF_STREAM, request, timeout, deferred);
+    }
+
+    private long send(
+            NodeId peer, long operationId, int peerLoop, PeerRequest request, Duration timeout, boolean deferred) {
         @Nullable PeerConnector connector = connectors.get(peer);
-        return connector == null ? NOT_SENT : connector.send(operationId, request, timeout, deferred);
+        return connector == null ? NOT_SENT : connector.send(operationId, peerLoop, request, timeout, deferred);
     }
 
     /** Ends all streams. Call on the loop. */

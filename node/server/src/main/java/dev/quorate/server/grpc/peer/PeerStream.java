@@ -48,7 +48,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
     private static final int MOST_LOOPS = 64;
 
     private interface RequestSink {
-        void accept(PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
+        void accept(int loop, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
     }
 
     private final ServerCallStreamObserver<AnswerBatch> observer;
@@ -217,7 +217,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         }
         largestOperation = PeerLimits.largestOperation(greeting);
         answerGreeting(service.identity.answerTo(greeting));
-        return (request, timeout, answer) -> service.requests.onPeerRequest(from, request, timeout, answer);
+        return (loop, request, timeout, answer) -> service.requests.onPeerRequest(loop, from, request, timeout, answer);
     }
 
     /** A cluster gets an answer, which it needs to add a link. Only a linked one gets more, and with TLS only by the certificate of its own link. */
@@ -242,8 +242,8 @@ final class PeerStream implements StreamObserver<RequestBatch> {
             }
         });
         return vouchedFor
-                ? (request, timeout, answer) -> port.onRequest(theirs, request, timeout, answer)
-                : (request, timeout, answer) -> answer.accept(PeerReply.Refused.NOT_READY);
+                ? (loop, request, timeout, answer) -> port.onRequest(theirs, request, timeout, answer)
+                : (loop, request, timeout, answer) -> answer.accept(PeerReply.Refused.NOT_READY);
     }
 
     /** Unasked: on a slow line, the requests for them wait behind a large record. */
@@ -263,7 +263,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         first.greeting = service.limits.addTo(own).toBuilder()
                 .setLoops(context.loop().siblings().size())
                 .setLoop(context.loop().index())
-                .setRoutesPings(true)
+                .setRoutesOperations(true)
                 .build();
         first.ringVersion = own.hasLink() ? service.identity.epoch() : 0;
         observer.onNext(first);
@@ -285,7 +285,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         }
     }
 
-    /** Bounds a number of a greeting. */
+    /** Bounds a number of loops, or the number of one, that a peer has sent. */
     static int withinLoops(int sent) {
         return (int) Math.min(Integer.toUnsignedLong(sent), MOST_LOOPS);
     }
@@ -352,8 +352,11 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         open++;
         heldBytes += pending.size;
         Duration timeout = operation.timeout();
+        int loop = operation.loop() == WireOperation.LOOP_OF_STREAM
+                ? context.loop().index()
+                : operation.loop();
         try {
-            to.accept(request, timeout, pending);
+            to.accept(loop, request, timeout, pending);
         } catch (RuntimeException defect) {
             context.defects().note("peer request", defect);
             pending.expire();

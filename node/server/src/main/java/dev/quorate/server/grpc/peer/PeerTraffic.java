@@ -64,7 +64,6 @@ record PeerTraffic(
         }
         boolean member = request instanceof PeerRequest.OfMembership
                 || request instanceof PeerRequest.Ping
-                || request instanceof PeerRequest.LoopPing
                 || request instanceof PeerRequest.AskLoad;
         return member ? membership : operations;
     }

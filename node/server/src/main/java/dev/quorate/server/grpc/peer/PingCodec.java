@@ -42,9 +42,6 @@ final class PingCodec {
         if (message.hasCleanStopHeartbeat()) {
             return new PeerRequest.CleanStop(message.getCleanStopHeartbeat());
         }
-        if (message.hasLoop()) {
-            return new PeerRequest.LoopPing(message.getLoop());
-        }
         return message.getAboutDisk() ? PeerRequest.AskDisk.INSTANCE : PeerRequest.Ping.INSTANCE;
     }
 

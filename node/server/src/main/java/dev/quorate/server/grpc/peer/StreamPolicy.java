@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.core.peer.ListedChange;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.Clock;
 import java.time.Duration;
@@ -24,7 +26,7 @@ final class StreamPolicy {
     /** So many polls count as one request. Polls go to all members, and an idle consumer of a feed sends each up to ten a second. */
     private static final int POLLS_PER_REQUEST = 20;
 
-    /** A request counts once more for so many bytes of values, since the first loop would have to encode them. */
+    /** A request counts once more for so many bytes of values in it or in its answer, since the first loop would have to encode or decode them. */
     private static final int BYTES_PER_REQUEST = 16 << 10;
 
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
@@ -76,6 +78,19 @@ final class StreamPolicy {
         return poll ? 1 : POLLS_PER_REQUEST * (1 + request.valueBytes() / BYTES_PER_REQUEST);
     }
 
+    /** In polls. Its request has been counted, so a small answer has no weight. */
+    static long weightOf(PeerReply reply) {
+        long bytes = reply.valueBytes();
+        if (reply instanceof PeerReply.RangeSynced range) {
+            bytes = range.records().stream()
+                    .mapToLong(each -> each.object().valueBytes())
+                    .sum();
+        } else if (reply instanceof PeerReply.ChangesListed page) {
+            bytes = page.changes().stream().mapToLong(ListedChange::bytes).sum();
+        }
+        return POLLS_PER_REQUEST * (bytes / BYTES_PER_REQUEST);
+    }
+
     /** The traffic to one peer, on whichever way it goes. */
     final class Demand {
         private long weight;
@@ -85,9 +100,13 @@ final class StreamPolicy {
 
         private Demand() {}
 
-        /** Returns whether the request shows steady traffic. It reads the clock only at the first and the last request of a count. */
+        /** Returns whether the request shows steady traffic. */
         boolean record(PeerRequest request) {
-            long added = weightOf(request);
+            return record(weightOf(request));
+        }
+
+        /** A count ends when it is full, so the clock is read only at its first and its last message. */
+        boolean record(long added) {
             if (added == 0) {
                 return false;
             }
@@ -99,7 +118,8 @@ final class StreamPolicy {
                 return false;
             }
             weight = 0;
-            boolean steady = clock.nanos() - countedSinceNanos <= WINDOW.toNanos();
+            boolean steady = added >= STEADY_REQUESTS * POLLS_PER_REQUEST
+                    || clock.nanos() - countedSinceNanos <= WINDOW.toNanos();
             if (steady) {
                 renew();
             }

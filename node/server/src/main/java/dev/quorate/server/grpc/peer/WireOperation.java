@@ -15,17 +15,26 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link PeerOperation} on the wire. The frequent kinds have their own {@link PeerFields}, and the others go through {@link PeerCodec}. */
 final class WireOperation extends WireMessage {
+    /** In place of a loop of the peer: the one at which the stream ends. */
+    static final int LOOP_OF_STREAM = -1;
+
     private static final long MAX_MICROS = 0xffff_ffffL;
 
     private long id;
     private int timeoutMicros;
+    private int loop = LOOP_OF_STREAM;
     private @Nullable PeerFields<PeerRequest> frequent;
 
     /** Has the request if it is of another kind. */
     private PeerOperation other = PeerOperation.getDefaultInstance();
 
     WireOperation(long id, PeerRequest request, Duration timeout) {
+        this(id, LOOP_OF_STREAM, request, timeout);
+    }
+
+    WireOperation(long id, int loop, PeerRequest request, Duration timeout) {
         this.id = id;
+        this.loop = loop;
         this.timeoutMicros = (int) Math.max(1, Math.min(MAX_MICROS, timeout.toNanos() / 1000));
         if (request instanceof PeerRequest.Read read) {
             frequent = new ReadFields(read);
@@ -45,6 +54,7 @@ final class WireOperation extends WireMessage {
             switch (in.field()) {
                 case PeerOperation.ID_FIELD_NUMBER | FIXED64 -> id = in.fixed64();
                 case PeerOperation.TIMEOUT_MICROS_FIELD_NUMBER | VARINT -> timeoutMicros = in.int32();
+                case PeerOperation.LOOP_FIELD_NUMBER | VARINT -> loop = PeerStream.withinLoops(in.int32());
                 case PeerOperation.READ_FIELD_NUMBER | DELIMITED ->
                     frequent = in.mergeInto(frequent instanceof ReadFields same ? same : new ReadFields());
                 case PeerOperation.REPLICATE_FIELD_NUMBER | DELIMITED ->
@@ -78,10 +88,18 @@ final class WireOperation extends WireMessage {
         } else {
             out.message(frequent.field(), frequent, (inner, fields) -> fields.writeTo(inner));
         }
+        if (loop != LOOP_OF_STREAM) {
+            out.optionalUint32(PeerOperation.LOOP_FIELD_NUMBER, loop);
+        }
     }
 
     long id() {
         return id;
+    }
+
+    /** The loop of the receiver that shall take it, or {@link #LOOP_OF_STREAM}. */
+    int loop() {
+        return loop;
     }
 
     Duration timeout() {

@@ -62,7 +62,7 @@ class CarriedAnswersTest implements Clock {
                     context,
                     LIMITS,
                     PeerFixture.identity(id),
-                    (from, request, timeout, answer) -> asked.add(answer),
+                    (named, from, request, timeout, answer) -> asked.add(answer),
                     (from, ring) -> {},
                     new PeerGrpcService.AnswerHeader(() -> 0, () -> 100, () -> 0),
                     Optional.empty());

@@ -8,6 +8,8 @@ import static dev.quorate.server.grpc.peer.StreamPolicy.IDLE_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
@@ -17,13 +19,13 @@ import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.grpc.peer.PeerFixture.Told;
 import dev.quorate.server.grpc.peer.TwoLoopPeer.Arrival;
 import dev.quorate.server.metrics.LoopMetrics;
-import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.testing.Patience;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -67,6 +69,7 @@ class FollowingTransportTest {
     private final StandingClock streamTime = new StandingClock();
     private final StandingClock policyTime = new StandingClock();
     private final LoopMetrics metrics = new LoopMetrics();
+    private final LoopMetrics firstMetrics = new LoopMetrics();
     private final Told told = new Told();
     private NettyEventLoop loop;
     private PeerGrpcTransport first;
@@ -78,7 +81,7 @@ class FollowingTransportTest {
     void build() {
         firstLoop.addSiblings(1);
         loop = firstLoop.siblings().get(1);
-        first = transportOf(firstLoop, new LoopMetrics());
+        first = transportOf(firstLoop, firstMetrics);
         own = transportOf(loop, metrics);
         transport = new FollowingTransport(own, first, new StreamPolicy(policyTime));
     }
@@ -113,14 +116,21 @@ class FollowingTransportTest {
     }
 
     @Test
-    void eachPingIsForTheLoopThatServesTheRequestsOnBothWays() throws Exception {
+    void eachRequestIsForTheMatchingLoopOnBothWays() throws Exception {
         connect();
         assertPingNamesTheLoop();
+        for (PeerRequest request :
+                List.of(REQUEST, new PeerRequest.AskHintCredits(1, 1), new PeerRequest.AskLinkBacklog(2))) {
+            Call relayed = call(request);
+            assertThat(relayed.isRelayed()).isTrue();
+            assertThat(relayed.arrival.forLoop()).isOne();
+            complete(relayed);
+        }
 
         openByTraffic();
         Call direct = call(PeerRequest.Ping.INSTANCE);
         assertThat(direct.isRelayed()).isFalse();
-        assertThat(direct.arrival.request()).isEqualTo(PeerRequest.Ping.INSTANCE);
+        assertThat(direct.arrival.forLoop()).isOne();
 
         pass(IDLE_TIMEOUT);
         assertPingNamesTheLoop();
@@ -149,20 +159,15 @@ class FollowingTransportTest {
         connect();
         openByTraffic();
         Call underWay = call(REQUEST);
-        try (CapturedLog ofCaller = new CapturedLog(PeerConnector.class, loop::isCurrent);
-                CapturedLog ofPeer =
-                        new CapturedLog(PeerStream.class, peer.first.siblings().get(1)::isCurrent)) {
-            pass(IDLE_TIMEOUT);
-            assertThat(completed().isRelayed()).isTrue();
-            assertThat(metric("peer_streams_open")).isOne();
+        pass(IDLE_TIMEOUT);
+        assertThat(completed().isRelayed()).isTrue();
+        assertThat(metric("peer_streams_open")).isOne();
 
-            complete(underWay);
-            pass(Duration.ZERO);
-            await().until(() -> !peer.hasStreamOfSecondLoop());
+        complete(underWay);
+        pass(Duration.ZERO);
+        await().until(() -> !peer.hasStreamOfSecondLoop());
 
-            assertThat(ofCaller.lines()).isEmpty();
-            assertThat(ofPeer.lines()).isEmpty();
-        }
+        assertThat(isReachable()).isTrue();
         assertThat(told.events).isEmpty();
         assertThat(metric("peer_streams_open")).isZero();
         assertThat(metric("peer_streams_closed_total")).isOne();
@@ -217,8 +222,8 @@ class FollowingTransportTest {
 
     /** As release 1.3.0. Its first loop would answer a relayed ping for a loop that hangs. */
     @Test
-    void aPeerThatRoutesNoPingsKeepsItsStream() throws Exception {
-        peer.routesPings = false;
+    void aPeerThatRoutesNoOperationsKeepsItsStream() throws Exception {
+        peer.routesOperations = false;
         connect();
         awaitOwnStream();
 
@@ -265,9 +270,8 @@ class FollowingTransportTest {
     }
 
     @Test
-    @Tag("full")
     void aStreamThatCannotOpenLeavesTheRequestsWithTheFirstLoopButNoBusyLineExcusesThePeer() throws Exception {
-        peer.secondLoopIsMute = true;
+        peer.secondLoopRefuses = true;
         connect();
         run(loop, () -> transport.monitor(List.of(N2)));
         await().until(() -> ask(() -> own.hasTried(N2)));
@@ -310,23 +314,161 @@ class FollowingTransportTest {
     }
 
     @Test
-    void aPingThatTheFirstLoopCannotSendGetsNoAnswer() throws Exception {
+    void aRequestThatTheFirstLoopCannotSendIsUnsentAndGetsNoAnswer() throws Exception {
         connect();
-        long gone = completed().connection + 1_000_000;
-        long tag = 1L << FollowingTransport.ID_BITS;
+        PeerRequest fillsTheQueue = write((int) TwoLoopPeer.LIMITS.queueBytes());
 
-        run(firstLoop, () -> {
-            first.relay(N2, gone, tag | 101, new PeerRequest.LoopPing(1), Patience.LIMIT, false);
-            first.relay(N2, gone, tag | 102, REQUEST, Patience.LIMIT, false);
+        whileFirstLoopStands(() -> {
+            transport.send(N2, 101, write(TwoLoopPeer.LIMITS.messageBytes() + 1), Patience.LIMIT);
+            transport.send(N2, 102, fillsTheQueue, Patience.LIMIT);
+            transport.send(N2, 103, REQUEST, Patience.LIMIT);
         });
 
-        assertThat(nextEvent()).isEqualTo(new Told.Reply(N2, gone, 102, PeerReply.Refused.OVERLOADED));
+        assertThat(nextEvent()).isEqualTo(new Told.Unsent(N2, 101, PeerTransport.TOO_LARGE));
+        assertThat(nextEvent()).isEqualTo(new Told.Unsent(N2, 103, PeerTransport.NOT_SENT));
+    }
+
+    @Test
+    void theWaitForTheFirstLoopCountsAgainstTheTimeout() throws Exception {
+        connect();
+
+        whileFirstLoopStands(() -> {
+            transport.send(N2, 101, REQUEST, Duration.ofMillis(100));
+            transport.send(N2, 102, REQUEST, Duration.ofMillis(130));
+            streamTime.pass(Duration.ofMillis(100));
+        });
+
+        assertThat(peer.next().timeout()).isEqualTo(Duration.ofMillis(30));
+        assertThat(nextEvent()).isEqualTo(new Told.Unsent(N2, 101, PeerTransport.NOT_SENT));
+    }
+
+    @Test
+    void aRelayedRequestMayBeDeferredAndHurried() throws Exception {
+        connect();
+        CompletableFuture<Long> sentInThatPass = new CompletableFuture<>();
+
+        whileFirstLoopStands(() -> {
+            transport.sendDeferred(N2, 101, REQUEST, Patience.LIMIT);
+            transport.hurry(N2);
+            firstLoop.execute(() -> firstLoop.atEndOfPass(
+                    () -> sentInThatPass.complete(firstMetrics.value("peer_requests_sent_total"))));
+        });
+
+        assertThat(sentInThatPass).succeedsWithin(Patience.LIMIT).isEqualTo(1L);
+        assertThat(firstLoop.ask(Patience.LIMIT, () -> firstMetrics.value("peer_requests_deferred_total")))
+                .isOne();
+        assertThat(peer.next().request()).isEqualTo(REQUEST);
+    }
+
+    @Test
+    void largeAnswersOpenAStreamAndKeepIt() throws Exception {
+        connect();
+
+        readLargeValue();
+        assertThat(metric("peer_streams_opened_total")).isOne();
+        awaitOwnStream();
+        pass(IDLE_TIMEOUT.minusNanos(1));
+        assertThat(readLargeValue().isRelayed()).isFalse();
+        pass(IDLE_TIMEOUT.minusNanos(1));
+
+        assertThat(metric("peer_streams_closed_total")).isZero();
+    }
+
+    @Test
+    void aBusyLineDoesNotCountForARequestWhoseDeadlineHasPassed() throws Exception {
+        connect();
+        call(REQUEST, Duration.ofSeconds(5));
+        pass(Duration.ofSeconds(4));
+        completed();
+        pass(Duration.ofSeconds(1));
+
+        announceBusyLine(99);
+
+        assertThat(told.busyLines).isEmpty();
+        assertThat(metric("peer_streams_opened_total")).isZero();
+    }
+
+    @Test
+    void anOwnStreamIsOpenedForTheKnownNumberOfThePeersLoops() throws Exception {
+        peer.claimedLoops = 4;
+        connect();
+
+        run(loop, () -> transport.monitor(List.of(N2)));
+        awaitOwnStream();
+
+        assertThat(peer.streams).hasValue(2);
+    }
+
+    @Test
+    void aMemberThatLeavesLosesBothStreams() throws Exception {
+        connect();
+        Call relayed = call(REQUEST);
+        openByTraffic();
+        Call direct = call(REQUEST);
+
+        run(firstLoop, () -> first.partFrom(N2));
+        awaitLossOf(relayed, direct);
+        await().until(() -> !peer.hasStreamOfSecondLoop());
+        pass(Duration.ZERO);
+
+        assertThat(ask(() -> transport.send(N2, ++lastId, REQUEST, Patience.LIMIT)))
+                .isEqualTo(PeerTransport.NOT_SENT);
+        assertThat(metric("peers_reachable")).isZero();
+        assertThat(metric("peer_streams_opened_total")).isOne();
+    }
+
+    @Test
+    void theOwnStreamFollowsThePeerToAnotherAddress() throws Exception {
+        connect();
+        openByTraffic();
+        Call direct = call(REQUEST);
+
+        peer.kill();
+        await().until(() -> told.events.contains(new Told.Lost(N2, direct.connection)));
+        peer.startElsewhere();
+        run(firstLoop, () -> first.meet(new TreeMap<>(Map.of(N2, new PeerRoute(List.of(peer.address()), true)))));
+        awaitOwnStream();
+
+        assertThat(call(REQUEST).isRelayed()).isFalse();
+    }
+
+    private static PeerRequest write(int valueBytes) {
+        return PeerRequest.Replicate.of(
+                new Key(1, Bytes.utf8("k")), LargeObject.of(valueBytes), PeerRequest.Cause.HINT, 1);
+    }
+
+    private Call readLargeValue() throws Exception {
+        Call call = call(REQUEST);
+        call.arrival.answer().accept(new PeerReply.ReadReply(LargeObject.of(512 << 10)));
+        assertThat(nextEvent()).isInstanceOf(Told.Reply.class);
+        return call;
+    }
+
+    /** Returns when the loop has heard of it. The share, which must be a new one, comes just before in the same message. */
+    private void announceBusyLine(int share) throws Exception {
+        peer.receiving = true;
+        peer.announce(share);
+        await().until(() -> told.share == share);
+        CompletableFuture<Void> passedOn = new CompletableFuture<>();
+        firstLoop.execute(() -> loop.execute(() -> passedOn.complete(null)));
+        passedOn.join();
+    }
+
+    /** Runs the task on the second loop. The first one then gets all its requests in one pass. */
+    private void whileFirstLoopStands(Runnable task) throws Exception {
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        firstLoop.execute(goOn::join);
+        try {
+            run(loop, task);
+        } finally {
+            goOn.complete(null);
+        }
     }
 
     private void connect() throws Exception {
         peer.start();
         run(loop, () -> own.start(PeerFixture.identity(N1), told, new TreeMap<>(), List.of()));
-        PeerRoute route = new PeerRoute(List.of(peer.address), true);
+        PeerRoute route = new PeerRoute(List.of(peer.address()), true);
         run(
                 firstLoop,
                 () -> first.start(PeerFixture.identity(N1), new Told(), new TreeMap<>(Map.of(N2, route)), List.of()));
@@ -349,7 +491,7 @@ class FollowingTransportTest {
     private void assertPingNamesTheLoop() throws Exception {
         Call ping = call(PeerRequest.Ping.INSTANCE);
         assertThat(ping.isRelayed()).isTrue();
-        assertThat(ping.arrival.request()).isEqualTo(new PeerRequest.LoopPing(1));
+        assertThat(ping.arrival.forLoop()).isOne();
         complete(ping);
     }
 
@@ -361,8 +503,12 @@ class FollowingTransportTest {
     }
 
     private Call call(PeerRequest request) throws Exception {
+        return call(request, Patience.LIMIT);
+    }
+
+    private Call call(PeerRequest request, Duration timeout) throws Exception {
         long id = ++lastId;
-        long connection = ask(() -> transport.send(N2, id, request, Patience.LIMIT));
+        long connection = ask(() -> transport.send(N2, id, request, timeout));
         assertThat(connection).isPositive();
         return new Call(id, connection, peer.next());
     }

@@ -87,12 +87,14 @@ class PeerCodecLawTest {
             PeerRequest request = anyRequest(random);
             long id = random.nextLong();
             Duration timeout = Duration.ofNanos(1000L * (1 + random.nextInt(Integer.MAX_VALUE)));
+            int loop = random.nextBoolean() ? WireOperation.LOOP_OF_STREAM : random.nextInt(3);
 
             WireOperation arrived = Encodings.received(
-                    Encodings.parsed(new WireOperation(id, request, timeout), PeerOperation.parser()),
+                    Encodings.parsed(new WireOperation(id, loop, request, timeout), PeerOperation.parser()),
                     WireOperation::new);
 
             assertThat(arrived.id()).isEqualTo(id);
+            assertThat(arrived.loop()).isEqualTo(loop);
             assertThat(arrived.timeout()).isEqualTo(timeout);
             assertThat(arrived.request()).isEqualTo(request);
         });
@@ -367,11 +369,10 @@ class PeerCodecLawTest {
     }
 
     private static PeerRequest anyPing(Random random) {
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(4)) {
             case 0 -> PeerRequest.Ping.INSTANCE;
             case 1 -> PeerRequest.AskDisk.INSTANCE;
             case 2 -> new PeerRequest.CleanStop(random.nextInt(2) * 1000L);
-            case 3 -> new PeerRequest.LoopPing(random.nextInt(3));
             default ->
                 new PeerRequest.CatchUp(
                         random.nextBoolean() ? null : new NodeId(3),

@@ -75,6 +75,8 @@ public final class PeerFixture {
     static final class Told implements PeerEvents {
         record Reply(NodeId peer, long connection, long operationId, PeerReply reply) {}
 
+        record Unsent(NodeId peer, long operationId, long reason) {}
+
         record Lost(NodeId peer, long connection) {}
 
         final LinkedBlockingQueue<Object> events = new LinkedBlockingQueue<>();
@@ -86,6 +88,11 @@ public final class PeerFixture {
         @Override
         public void onPeerReply(NodeId peer, long connection, long operationId, PeerReply reply) {
             events.add(new Reply(peer, connection, operationId, reply));
+        }
+
+        @Override
+        public void onUnsent(NodeId peer, long operationId, long reason) {
+            events.add(new Unsent(peer, operationId, reason));
         }
 
         @Override

@@ -100,7 +100,7 @@ class PeerGrpcServiceTest {
             TestContext.of(loop, clock, capacity, metrics),
             new PeerLimits(MAX_BYTES, MAX_MESSAGE_BYTES),
             PeerFixture.identity(N1, PeerFixture.CLUSTER, (byte) 0, ring),
-            (from, request, timeout, answer) -> {
+            (named, from, request, timeout, answer) -> {
                 if (timeout.equals(Duration.ofMillis(666))) {
                     throw new IllegalStateException("planted");
                 }
@@ -512,7 +512,7 @@ class PeerGrpcServiceTest {
                     .build());
             assertThat(next().getGreeting().toBuilder()
                             .clearLoops()
-                            .clearRoutesPings()
+                            .clearRoutesOperations()
                             .build())
                     .isEqualTo(new PeerLimits(MAX_BYTES, MAX_MESSAGE_BYTES)
                             .addTo(PeerFixture.identity(N1).greetingTo(N2)));

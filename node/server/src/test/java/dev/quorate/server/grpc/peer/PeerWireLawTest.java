@@ -63,8 +63,10 @@ class PeerWireLawTest {
                 long id = anyNumber(random);
                 PeerRequest asked = PeerCodecLawTest.anyRequest(random);
                 PeerReply reply = PeerCodecLawTest.anyReply(random);
-                requests.operations.add(new WireOperation(id, asked, TIMEOUT));
-                request.addOperations(GeneratedPeerCodec.operation(id, asked, TIMEOUT));
+                int loop = random.nextBoolean() ? WireOperation.LOOP_OF_STREAM : random.nextInt(3);
+                requests.operations.add(new WireOperation(id, loop, asked, TIMEOUT));
+                PeerOperation.Builder operation = GeneratedPeerCodec.operation(id, asked, TIMEOUT).toBuilder();
+                request.addOperations(loop == WireOperation.LOOP_OF_STREAM ? operation : operation.setLoop(loop));
                 requests.answers.add(new WireAnswer(id, reply));
                 request.addAnswers(GeneratedPeerCodec.answer(id, reply));
             }
@@ -119,8 +121,8 @@ class PeerWireLawTest {
                         RequestBatch batch = decode(bytes, RequestBatch::read);
                         List<Object> all = common(batch);
                         all.add(batch.answeredStream);
-                        batch.operations.forEach(
-                                each -> all.addAll(List.of(each.id(), each.timeout(), outcome(each::request))));
+                        batch.operations.forEach(each ->
+                                all.addAll(List.of(each.id(), each.loop(), each.timeout(), outcome(each::request))));
                         all.forEach(part -> seen.add(part.getClass()));
                         return all;
                     }))
@@ -136,7 +138,11 @@ class PeerWireLawTest {
                         all.add(batch.getAnsweredStream());
                         for (PeerOperation each : batch.getOperationsList()) {
                             Duration timeout = Duration.ofNanos(1000 * Integer.toUnsignedLong(each.getTimeoutMicros()));
-                            all.addAll(List.of(each.getId(), timeout, outcome(() -> GeneratedPeerCodec.request(each))));
+                            int loop = each.hasLoop()
+                                    ? PeerStream.withinLoops(each.getLoop())
+                                    : WireOperation.LOOP_OF_STREAM;
+                            all.addAll(List.of(
+                                    each.getId(), loop, timeout, outcome(() -> GeneratedPeerCodec.request(each))));
                         }
                         return all;
                     }));
@@ -221,7 +227,7 @@ class PeerWireLawTest {
         assertHasOnly(Replicated.getDescriptor(), "beside alone");
         assertHasOnly(Voted.getDescriptor(), "promised accepted object");
         assertHasOnly(
-                PeerOperation.getDescriptor(), besideTheOneof(PeerOperation.getDescriptor()), "id timeout_micros");
+                PeerOperation.getDescriptor(), besideTheOneof(PeerOperation.getDescriptor()), "id timeout_micros loop");
         assertHasOnly(PeerAnswer.getDescriptor(), besideTheOneof(PeerAnswer.getDescriptor()), "id");
     }
 

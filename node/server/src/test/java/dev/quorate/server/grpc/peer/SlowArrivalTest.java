@@ -56,7 +56,7 @@ class SlowArrivalTest implements Clock {
                         context,
                         LIMITS,
                         PeerFixture.identity(N2),
-                        (from, request, timeout, answer) -> answer.accept(reply),
+                        (named, from, request, timeout, answer) -> answer.accept(reply),
                         (from, ring) -> {},
                         new PeerGrpcService.AnswerHeader(() -> 0, () -> 100, () -> 0),
                         Optional.empty()))

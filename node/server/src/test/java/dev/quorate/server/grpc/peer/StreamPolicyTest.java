@@ -9,8 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.peer.Compared;
+import dev.quorate.core.peer.ListedChange;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.ManualTime;
+import dev.quorate.core.runtime.Strain;
+import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -95,6 +100,30 @@ class StreamPolicyTest {
 
         assertThat(demand.record(PeerRequest.Replicate.of(key, LargeObject.of(1 << 20), PeerRequest.Cause.HINT, 1)))
                 .isTrue();
+    }
+
+    @Test
+    void aLargeValueIsAlsoAfterRequestsOfLongAgo() {
+        demand.record(REQUEST);
+        time.pass(HOUR);
+
+        oneLargeValueIs();
+    }
+
+    @Test
+    void answersWeighAsTheirValuesDo() {
+        Key key = new Key(1, Bytes.utf8("k"));
+        VersionedObject large = LargeObject.of(1 << 20);
+        List<PeerReply> replies = List.of(
+                new PeerReply.ReadReply(large),
+                new PeerReply.RangeSynced(
+                        List.of(new Compared.KeyedObject(key, large)), List.of(), HASH, null, false, Strain.NONE),
+                new PeerReply.ChangesListed(
+                        List.of(new ListedChange(1, key, large, true)), PeerRequest.ChangePage.AT_END, true, 1, 1));
+
+        assertThat(replies).allMatch(reply -> demand.record(StreamPolicy.weightOf(reply)));
+        assertThat(StreamPolicy.weightOf(new PeerReply.ReadReply(LargeObject.of(1000))))
+                .isZero();
     }
 
     @Test

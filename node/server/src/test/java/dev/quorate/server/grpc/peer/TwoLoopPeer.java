@@ -20,12 +20,15 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** The services of n2 on two event loops behind one port. The test answers their requests. */
@@ -33,20 +36,25 @@ final class TwoLoopPeer implements ServerInterceptor {
     static final PeerLimits LIMITS = new PeerLimits(1 << 20, 8 << 20);
     static final long CLUSTER_MILLIS = 1_234_567;
 
-    /** @param loop at which its stream ends */
-    record Arrival(int loop, PeerRequest request, Consumer<PeerReply> answer) {}
+    /**
+     * @param loop at which its stream ends
+     * @param forLoop the one that shall take it
+     */
+    record Arrival(int loop, int forLoop, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {}
 
     final NettyEventLoop first;
-    final String address;
-    volatile boolean routesPings = true;
+    final AtomicInteger streams = new AtomicInteger();
+    volatile boolean routesOperations = true;
+    /** The number in its greetings. */
+    volatile int claimedLoops = 2;
     /** Its answers are lost, and its connections stay open. */
     volatile boolean cutOff;
-    /** Only the second loop greets nobody, as if it hung. */
-    volatile boolean secondLoopIsMute;
+    /** No stream to the second loop can be opened. */
+    volatile boolean secondLoopRefuses;
     /** Its answers say that a long request is arriving. */
     volatile boolean receiving;
 
-    private final int port = FreePorts.next();
+    private int port = FreePorts.next();
     private final LinkedBlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     private final List<Server> servers = new ArrayList<>();
     private final List<PeerGrpcService> services = new ArrayList<>();
@@ -54,8 +62,16 @@ final class TwoLoopPeer implements ServerInterceptor {
 
     TwoLoopPeer(Consumer<Throwable> defects) {
         this.first = new NettyEventLoop("n2", defects);
-        this.address = "127.0.0.1:" + port;
         first.addSiblings(1);
+    }
+
+    String address() {
+        return "127.0.0.1:" + port;
+    }
+
+    void startElsewhere() throws IOException {
+        port = FreePorts.next();
+        start();
     }
 
     void start() throws IOException {
@@ -66,8 +82,8 @@ final class TwoLoopPeer implements ServerInterceptor {
                     context,
                     LIMITS,
                     PeerFixture.identity(N2),
-                    (from, request, timeout, answer) -> arrivals.add(
-                            new Arrival(loop.index(), request, reply -> loop.execute(() -> answer.accept(reply)))),
+                    (named, from, request, timeout, answer) -> arrivals.add(new Arrival(
+                            loop.index(), named, request, timeout, reply -> loop.execute(() -> answer.accept(reply)))),
                     (from, ring) -> {},
                     new PeerGrpcService.AnswerHeader(() -> 0, () -> share, () -> CLUSTER_MILLIS),
                     Optional.empty());
@@ -109,16 +125,23 @@ final class TwoLoopPeer implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        streams.incrementAndGet();
+        if (secondLoopRefuses && !first.isCurrent()) {
+            call.close(Status.UNAVAILABLE, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
         ServerCall<Q, A> changed = new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
             @Override
             public void sendMessage(A message) {
                 AnswerBatch batch = (AnswerBatch) message;
                 batch.receiving = receiving;
-                if (batch.greeting != null && !routesPings) {
-                    batch.greeting =
-                            batch.greeting.toBuilder().clearRoutesPings().build();
+                if (batch.greeting != null) {
+                    batch.greeting = batch.greeting.toBuilder()
+                            .setRoutesOperations(routesOperations)
+                            .setLoops(claimedLoops)
+                            .build();
                 }
-                if (!cutOff && !(secondLoopIsMute && !first.isCurrent())) {
+                if (!cutOff) {
                     super.sendMessage(message);
                 }
             }
