@@ -25,7 +25,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -54,8 +56,13 @@ final class RingKeeper {
     /** A callback that runs once at least this version is adopted. */
     private record AwaitedVersion(RingVersion version, Runnable then) {}
 
-    /** A request for a later ring than {@code before}, which {@code peer} is known to have. */
-    private record Pull(NodeId peer, RingVersion before, Consumer<Boolean> done) {}
+    /**
+     * A request for a later ring than {@code before}, which {@code peer} is known to have.
+     *
+     * @param done null if nothing waits for it, so that any later ring will do
+     */
+    private record Pull(
+            NodeId peer, RingVersion before, @Nullable Consumer<Boolean> done) {}
 
     /** A disk counts as empty until the process has a ring in which it is a member: from then on, the floor waits for it. */
     private enum Disk {
@@ -410,20 +417,25 @@ final class RingKeeper {
                 return;
             }
         }
-        pullFrom(peer, later -> {});
+        enqueue(new Pull(peer, version(), null));
     }
 
-    /** Fetches the ring from another node; {@code done} receives whether this node has a later ring than before. */
+    /** Fetches the ring that another node has now; {@code done} receives whether this node has a later ring than before. */
     void pullFrom(NodeId peer, Consumer<Boolean> done) {
+        enqueue(new Pull(peer, version(), done));
+    }
+
+    private void enqueue(Pull pull) {
         if (pulls.size() >= MAX_PULLS) {
             pullsRefused.increment();
-            done.accept(false);
-            return;
+            complete(List.of(pull));
+        } else {
+            pulls.add(pull);
+            pullNext();
         }
-        pulls.add(new Pull(peer, version(), done));
-        pullNext();
     }
 
+    /** One at a time, since many peers usually report the same new ring. */
     private void pullNext() {
         if (pulling || pulls.isEmpty()) {
             return;
@@ -433,42 +445,64 @@ final class RingKeeper {
         // Requests that arrive later may be about an even later ring.
         List<Pull> asking = new ArrayList<>(pulls);
         asking.removeIf(pull -> !pull.peer.equals(peer));
+        fetch(peer, () -> pulled(asking));
+    }
+
+    private void fetch(NodeId peer, Runnable then) {
         context.peers().call(peer, new PeerRequest.FetchRing(version()), FETCH_TIMEOUT, new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {
                 if (reply instanceof PeerReply.RingFetched fetched) {
                     RingUpdate update = fetched.update();
                     if (update == null) {
-                        pulled(asking);
+                        then.run();
                     } else {
-                        take(update, () -> pulled(asking));
+                        take(update, then);
                     }
                 } else {
                     pullsFailed.increment();
-                    pulled(asking);
+                    then.run();
                 }
             }
 
             @Override
             public void failed(PeerCalls.CallFailure failure) {
                 pullsFailed.increment();
-                pulled(asking);
+                then.run();
             }
         });
     }
 
-    /** Completes these requests, and all others whose ring has arrived; then sends the next one. */
+    /**
+     * Completes these requests, and sends the next one. The ring that has arrived may still be older than those of other peers, and an operation that
+     * one of them has refused is repeated only once. So they are asked too, but all at once, since most have nothing more to send.
+     */
     private void pulled(List<Pull> asked) {
         pulling = false;
-        List<Pull> over = new ArrayList<>();
+        Map<NodeId, List<Pull>> overtaken = new TreeMap<>();
         for (Iterator<Pull> each = pulls.iterator(); each.hasNext(); ) {
             Pull pull = each.next();
-            if (asked.contains(pull) || version().compareTo(pull.before) > 0) {
-                over.add(pull);
+            if (asked.contains(pull)) {
                 each.remove();
+            } else if (version().compareTo(pull.before) > 0) {
+                each.remove();
+                if (pull.done != null) {
+                    overtaken
+                            .computeIfAbsent(pull.peer, first -> new ArrayList<>())
+                            .add(pull);
+                }
             }
         }
-        over.forEach(pull -> pull.done.accept(version().compareTo(pull.before) > 0));
+        complete(asked);
+        overtaken.forEach((peer, waiting) -> fetch(peer, () -> complete(waiting)));
         pullNext();
+    }
+
+    private void complete(List<Pull> ended) {
+        for (Pull pull : ended) {
+            if (pull.done != null) {
+                pull.done.accept(version().compareTo(pull.before) > 0);
+            }
+        }
     }
 }

@@ -309,6 +309,30 @@ class TopologyTest {
                 .satisfies(entry -> assertThat(entry.status()).isEqualTo(NodeStatus.REMOVED));
     }
 
+    /** A request that an owner has refused as stale is repeated only once, so the fetch must bring that owner's ring. */
+    @Test
+    void aPullBringsTheRingOfItsOwnPeerThoughAnOlderOneArrivesFirst() {
+        TopologyWorld world = new TopologyWorld(5);
+        world.isolate(5);
+        committed(world.await(done -> world.node(1).topology().pause(true, TIMEOUT, done)));
+        world.pass(Duration.ofMillis(100));
+        world.isolate(4, 5);
+        RingState latest =
+                committed(world.await(done -> world.node(1).topology().pause(false, TIMEOUT, done)));
+        world.heal();
+        Topology behind = world.node(5).topology();
+        assertThat(world.node(4).ring().version())
+                .isGreaterThan(behind.state().version())
+                .isLessThan(latest.version());
+
+        List<RingState> pulled = new ArrayList<>();
+        behind.pullFrom(new NodeId(4), later -> {});
+        behind.pullFrom(new NodeId(1), later -> pulled.add(behind.state()));
+        world.pass(Duration.ofMillis(20));
+
+        assertThat(pulled).extracting(RingState::version).containsExactly(latest.version());
+    }
+
     @Test
     void aRemovedNodeLearnsOfItAndVotesNoMore() {
         TopologyWorld world = new TopologyWorld(4);
