@@ -69,7 +69,7 @@ public final class SimStorage implements Storage {
     /** In the queue of the log: above this, work that can wait is refused. */
     private static final long MOST_BACKGROUND_BYTES = 4 << 20;
 
-    private static final double FAILED_SCRATCH_CALLS = 0.05;
+    private static final double FAILED_SCRATCH_CALLS = 0.15;
 
     private final SimWorld world;
     private final SimEventLoop loop;
