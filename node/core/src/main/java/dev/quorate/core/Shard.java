@@ -401,9 +401,11 @@ public final class Shard {
 
     void onPeerRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
         if (!state.servesPeer(node, from)) {
-            // A node that is not in the ring, or takes this one for a member, has to ask for the ring.
-            boolean stale = state != NodeState.STARTING && request instanceof PeerRequest.Keyed;
-            answer.accept(new PeerReply.Refused(stale ? PeerReply.Refusal.STALE_RING : PeerReply.Refusal.NOT_READY));
+            if (state == NodeState.READY && request instanceof PeerRequest.Keyed && isUnknown(from)) {
+                afterAdmissionOf(from, request, timeout, answer);
+            } else {
+                answer.accept(refusalOf(request));
+            }
             return;
         }
         // The other requests may measure how long their own work takes.
@@ -419,6 +421,29 @@ public final class Shard {
         } finally {
             node.time().release();
         }
+    }
+
+    private boolean isUnknown(NodeId peer) {
+        return peer.number() >= node.ring().state().nextNodeNumber();
+    }
+
+    /** A new node may serve clients before gossip has brought the ring that admits it. The router then chooses the event loop of the key. */
+    private void afterAdmissionOf(NodeId peer, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
+        long deadlineNanos = node.clock().nanos() + bounded(timeout).toNanos();
+        replica.whole().fetchRing(peer, () -> {
+            Duration left = node.timeUntil(deadlineNanos);
+            if (isUnknown(peer) || left.isZero()) {
+                answer.accept(refusalOf(request));
+            } else {
+                router.onPeerRequest(peer, request, left, answer);
+            }
+        });
+    }
+
+    /** A node that is not in the ring, or takes this one for a member, has to ask for the ring. */
+    private PeerReply refusalOf(PeerRequest request) {
+        boolean stale = state != NodeState.STARTING && request instanceof PeerRequest.Keyed;
+        return new PeerReply.Refused(stale ? PeerReply.Refusal.STALE_RING : PeerReply.Refusal.NOT_READY);
     }
 
     private void answerPeer(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {

@@ -21,6 +21,9 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -234,6 +237,12 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
     /** Commits a change of the ring without informing the nodes. */
     public void commit(UnaryOperator<RingEdit> change) {
         committed = change.apply(committed.edit()).build();
+    }
+
+    /** Commits a ring with a further node, and starts that. No other node has that ring yet. */
+    Node admit(Member member) {
+        commit(edit -> edit.node(new NodeEntry(member, "disk", "", "", "", NodeStatus.JOINING)));
+        return add(new Node(member.id()));
     }
 
     /** All running nodes adopt the ring that was committed last. */
