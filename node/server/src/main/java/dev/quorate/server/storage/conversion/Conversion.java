@@ -109,6 +109,10 @@ public final class Conversion implements MergeAdvisor {
         postponed = ranges;
         plannedAtNanos = System.nanoTime();
         if (ranges.isEmpty()) {
+            // The spare file is made only after the switch. Until then, only the B-tree has space for a full disk.
+            if (!disk.measure(false).fitsFirstRun(merger.policy().tableBytes())) {
+                return false;
+            }
             report.finished();
         } else {
             holes = disk.punchesHoles();

@@ -13,6 +13,8 @@ record ConversionRoom(long freeBytes, long totalBytes, long reserveBytes, boolea
     /** Holes are slow, so none is punched while this part of the disk stays free beyond the reserve. */
     private static final int COMFORTABLE_PART = 10;
 
+    private static final int FIRST_RUN_PART = 64;
+
     /** Allows for filters, the ends of blocks, and the error of the estimate. */
     static long fileBytes(long runBytes) {
         return runBytes + runBytes / 3;
@@ -35,6 +37,11 @@ record ConversionRoom(long freeBytes, long totalBytes, long reserveBytes, boolea
         long withHoles = 2 * (largestFileBytes(ranges) + tableBytes) - reusableBytes;
         long without = reserveBytes + fileBytes(ranges) + 2 * tableBytes;
         return missing(holes ? Math.min(withHoles, without) : without);
+    }
+
+    /** For a node without records. On a small disk, the first run is a small part of a memory table. */
+    boolean fitsFirstRun(long tableBytes) {
+        return freeBytes >= Math.min(tableBytes, totalBytes / FIRST_RUN_PART);
     }
 
     /** The bytes that are missing to write the next file, or 0. It may use the reserve only if that room is sure to come back. */

@@ -191,6 +191,17 @@ class ConversionLawTest {
     }
 
     @Test
+    void aNodeWithoutRecordsStaysInTheTreeWhileItsDiskIsFull() {
+        inWorld(1, 20, world -> {
+            world.freeBytes = 0;
+            assertThat(world.upgrade()).isFalse();
+
+            world.freeBytes = ConversionWorld.SHORT_BYTES;
+            assertThat(world.upgrade()).isTrue();
+        });
+    }
+
+    @Test
     void aConversionThatWaitsForRoomStopsNoFlushes() {
         inWorld(1, 20, world -> {
             world.fill();
