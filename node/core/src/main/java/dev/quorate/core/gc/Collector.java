@@ -163,8 +163,7 @@ public final class Collector {
         }
         int eligibleBeforeSeconds =
                 (int) Math.max(0, local.nowSeconds() - config.ripening().toSeconds());
-        ExpiryScan scan =
-                new ExpiryScan(local, folding, transactions, pace, schedule.next(scope(), eligibleBeforeSeconds));
+        ExpiryScan scan = new ExpiryScan(context, folding, transactions, schedule.next(scope(), eligibleBeforeSeconds));
         CollectionRun.start(context, scan, new RunReview(scan));
     }
 

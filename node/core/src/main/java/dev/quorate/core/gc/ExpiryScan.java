@@ -65,22 +65,18 @@ final class ExpiryScan {
     private long bytesForLinks;
 
     ExpiryScan(
-            LocalReplica local,
-            CounterFolding folding,
-            Collector.TransactionSweep transactions,
-            CollectionPace pace,
-            ScanPlan plan) {
+            CollectionContext context, CounterFolding folding, Collector.TransactionSweep transactions, ScanPlan plan) {
         this.transactions = transactions;
-        this.local = local;
+        this.local = context.members().local();
         this.node = local.node();
         this.lifetimes = local.lifetimes();
         this.folding = folding;
-        this.pace = pace;
+        this.pace = context.pace();
         this.plan = plan;
         this.localKeys = new LocalKeys(node.ring().state().buckets());
         this.log2Slots = node.table().log2Slots();
         this.chunk = new ChunkBuilder(log2Slots);
-        this.chunkKeys = local.range().share(lifetimes.config().chunkKeys());
+        this.chunkKeys = context.chunkKeys();
         this.beganNanos = node.clock().nanos();
         this.position = plan.fromSeconds() == 0 ? null : new DueTable.Reminder(plan.fromSeconds() - 1, KeyHash.HIGHEST);
         this.complete = plan.fromSeconds() >= plan.eligibleBeforeSeconds();
