@@ -10,8 +10,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.BuilderFactory;
+import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Protocol;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.util.KeyValue;
@@ -164,11 +167,7 @@ final class JedisTarget implements Target {
                 Pipeline pipeline = jedis.pipelined();
                 List<Response<?>> answers = new ArrayList<>(requests.size());
                 requests.forEach(request -> answers.add(send(pipeline, request)));
-                Response<KeyValue<Long, Long>> synced =
-                        asksForSync && requests.get(0).operation != Operation.GET ? askForSync(pipeline) : null;
-                pipeline.sync();
-                boolean durable = synced == null
-                        || (synced.get().getKey() >= 1 && synced.get().getValue() >= 1);
+                boolean durable = finish(pipeline, jedis.getConnection(), requests.get(0).operation);
                 List<@Nullable String> failures = new ArrayList<>(requests.size());
                 answers.forEach(
                         answer -> failures.add(answer.get() == null ? "MISSING" : durable ? null : "NOT_SYNCED"));
@@ -179,13 +178,36 @@ final class JedisTarget implements Target {
             }
         }
 
-        private Response<KeyValue<Long, Long>> askForSync(Pipeline pipeline) {
-            if (batched) {
-                // Without other writers, WAITAOF alone takes up to a second. After WAIT, it asks replicas that already
-                // have the writes.
-                pipeline.waitReplicas(1, timeout.toMillis());
+        /** Sends the pipeline and reads its answers. Returns false if writes were not synced in time. */
+        private boolean finish(Pipeline pipeline, Connection connection, Operation operation) {
+            if (!asksForSync || operation == Operation.GET) {
+                pipeline.sync();
+                return true;
             }
-            return pipeline.waitAOF(1, 1, timeout.toMillis());
+            KeyValue<Long, Long> synced = batched ? syncBatch(pipeline, connection) : sync(pipeline);
+            return synced.getKey() >= 1 && synced.getValue() >= 1;
+        }
+
+        /** Sends the writes, and returns how many primaries and replicas have synced them. */
+        private KeyValue<Long, Long> sync(Pipeline writes) {
+            Response<KeyValue<Long, Long>> synced = writes.waitAOF(1, 1, timeout.toMillis());
+            writes.sync();
+            return synced.get();
+        }
+
+        /**
+         * The same without other writers, where WAITAOF alone takes up to a second. After WAIT, it asks replicas that already have the writes.
+         *
+         * <p>Valkey 9.1 never runs a command of which it has read one part before a blocking command, and the rest while that blocks (its pull request 4531).
+         * So WAITAOF leaves by itself, once the writes are answered. That costs no round trip, since WAIT is under way meanwhile.
+         */
+        private KeyValue<Long, Long> syncBatch(Pipeline writes, Connection connection) {
+            String millis = Long.toString(timeout.toMillis());
+            connection.sendCommand(Protocol.Command.WAIT, "1", millis);
+            writes.sync();
+            connection.sendCommand(Protocol.Command.WAITAOF, "1", "1", millis);
+            connection.getIntegerReply();
+            return BuilderFactory.LONG_LONG_PAIR.build(connection.getOne());
         }
 
         private Response<?> send(Pipeline pipeline, Request request) {

@@ -11,6 +11,7 @@ import dev.quorate.testing.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,23 @@ class JedisTargetTest {
                 assertThat(primary.slowlogGet(-1))
                         .extracting(entry -> entry.getArgs().get(0))
                         .containsSubsequence("WAITAOF", "WAIT", "SET");
+            }
+        }
+    }
+
+    /** Jedis sends 8 KiB at a time. Over these sizes, that border passes through every command after the SET. */
+    @Test
+    void aBatchIsConfirmedWhereverItsBytesAreDivided(@TempDir Path folder) throws Exception {
+        assumeTrue(Programs.output(folder, PROGRAM, "--version").isPresent(), "needs " + PROGRAM);
+        try (ValkeyCluster valkey = new ValkeyCluster(folder.resolve("valkey"), PROGRAM)) {
+            valkey.start();
+            AtomicInteger size = new AtomicInteger();
+            try (Target target = JedisTarget.batched(valkey.address(1), Patience.LIMIT, key -> new byte[size.get()])) {
+                for (size.set(8192 - 200); size.get() < 8192; size.incrementAndGet()) {
+                    assertThat(Loads.once(Operation.PUT, target, 0, 1))
+                            .as("with %s bytes", size)
+                            .isEmpty();
+                }
             }
         }
     }
