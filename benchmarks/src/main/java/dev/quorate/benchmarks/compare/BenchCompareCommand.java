@@ -40,7 +40,8 @@ import picocli.CommandLine.Option;
         description = "Compare three nodes with three each of Valkey, etcd and Cassandra, and draw a chart.",
         footer = {
             "",
-            "All stores run on loopback, without TLS. The report says what each promises in its setting. It needs Linux, and for Cassandra Java 17 and"
+            "All stores run on loopback, without TLS. The report says what each promises in its setting. Quorate runs with its default quorums, and"
+                    + " again with R=1. It needs Linux, and for Cassandra Java 17 and"
                     + " 12 GB of memory. In a checkout, benchmarks/compare fetches the missing stores and runs this command.",
             "",
             "With --rate, the defaults are Valkey and etcd, mix A, uniform keys, 100 B and turns of 2 s. Latency counts from the time at which an"
@@ -325,7 +326,8 @@ public final class BenchCompareCommand extends OwnNodesCommand {
                         : null;
                 RunningCluster quorate = start(folder.resolve("quorate"), OtherStore.NODES, shape)) {
             try {
-                addQuorate(quorate, data.values());
+                PipelineTarget sdk = sdk(quorate, data.values());
+                contenders.add(new Contender("Quorate", StoreSetting.QUORATE, sdk, quorate.processes()));
                 if (valkey != null) {
                     addValkey(valkey, data.values());
                 }
@@ -337,6 +339,9 @@ public final class BenchCompareCommand extends OwnNodesCommand {
                     cassandra.start();
                     contenders.add(cassandra.connect(data.values()));
                 }
+                // Last, so that the other stores keep their places in a saved result.
+                Target oneReplica = sdk.reading(ReadOptions.DEFAULT.withR(1));
+                contenders.add(new Contender("Quorate, R=1", StoreSetting.QUORATE_R1, oneReplica, quorate.processes()));
                 return takeTurns(data);
             } finally {
                 contenders.forEach(each -> each.target().close());
@@ -344,8 +349,8 @@ public final class BenchCompareCommand extends OwnNodesCommand {
         }
     }
 
-    private void addQuorate(RunningCluster quorate, UnaryOperator<byte[]> values) {
-        Target sdk = new PipelineTarget(
+    private PipelineTarget sdk(RunningCluster quorate, UnaryOperator<byte[]> values) {
+        return new PipelineTarget(
                 quorate.access().sdk(),
                 options().timeout(),
                 "default",
@@ -353,7 +358,6 @@ public final class BenchCompareCommand extends OwnNodesCommand {
                 true,
                 ReadOptions.DEFAULT,
                 WriteOptions.DEFAULT);
-        contenders.add(new Contender("Quorate", StoreSetting.QUORATE, sdk, quorate.processes()));
     }
 
     private void addValkey(ValkeyCluster valkey, UnaryOperator<byte[]> values)

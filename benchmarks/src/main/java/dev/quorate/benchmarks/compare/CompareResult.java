@@ -10,9 +10,7 @@ import dev.quorate.benchmarks.compare.StoreFigures.Sample;
 import dev.quorate.benchmarks.load.Ratio;
 import dev.quorate.benchmarks.report.Text;
 import dev.quorate.cli.terminal.CommandFailure;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -20,7 +18,7 @@ import java.util.stream.Collectors;
 /**
  * The result of {@code kvctl bench compare}, and its tables.
  *
- * @param stores Quorate, then its peers
+ * @param stores Quorate with its default quorums, then its peers, among which is Quorate with R=1
  * @param atRate whether the workloads have fixed rates
  */
 record CompareResult(
@@ -52,16 +50,18 @@ record CompareResult(
         return stores.subList(1, stores.size());
     }
 
-    /** @param products in lower case. The name of a store begins with its product */
+    /** Keeps every setting of Quorate, and the stores of these products. */
     CompareResult withPeers(List<String> products) {
-        List<StoreFigures> chosen = new ArrayList<>(List.of(quorate()));
-        peers().stream()
-                .filter(peer -> products.stream().anyMatch(peer.name().toLowerCase(Locale.ROOT)::startsWith))
-                .forEach(chosen::add);
+        List<StoreFigures> others = stores.stream()
+                .filter(store -> !store.isOf(List.of(quorate().name())))
+                .toList();
         CommandFailure.require(
-                chosen.size() > 1,
+                others.stream().anyMatch(store -> store.isOf(products)),
                 "--peers names none of the stores of this run: "
-                        + peers().stream().map(StoreFigures::name).collect(Collectors.joining("; ")));
+                        + others.stream().map(StoreFigures::name).collect(Collectors.joining("; ")));
+        List<StoreFigures> chosen = stores.stream()
+                .filter(store -> store.isOf(products) || !others.contains(store))
+                .toList();
         return new CompareResult(chosen, keys, inFlight, processors, shape, atRate);
     }
 

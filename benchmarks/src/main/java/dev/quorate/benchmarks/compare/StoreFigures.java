@@ -75,6 +75,11 @@ record StoreFigures(String name, String setting, String durability, String promi
         return field(json, name).getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject);
     }
 
+    /** The name of a store begins with its product, in any case. */
+    boolean isOf(List<String> products) {
+        return products.stream().anyMatch(product -> name.regionMatches(true, 0, product, 0, product.length()));
+    }
+
     /** The workload of each turn. */
     List<String> schedule() {
         return turns.stream().map(Sample::workload).toList();

@@ -7,6 +7,10 @@ enum StoreSetting {
             "synced on 2 of 3",
             "Two of three nodes sync a write before its answer, and a read asks two. Concurrent writes may become siblings."
                     + " Any one node may fail, without a failover."),
+    QUORATE_R1(
+            "N=3, R=1, W=2",
+            "synced on 2 of 3",
+            "The same nodes and writes. A read asks one node, and may miss a write that the other two have acknowledged."),
     VALKEY(
             "WAITAOF after each SET",
             "synced on 2 of 3",
@@ -38,7 +42,7 @@ enum StoreSetting {
     }
 
     boolean runsOnJvm() {
-        return this == QUORATE || this == CASSANDRA;
+        return this == QUORATE || this == QUORATE_R1 || this == CASSANDRA;
     }
 
     /** For minutes after a load, Cassandra's compilers would take the cores from the next store. It does not take a pause of all nodes for a failure. */

@@ -71,6 +71,21 @@ public final class PipelineTarget implements Target {
         this.writes = writes;
     }
 
+    private PipelineTarget(PipelineTarget original, ReadOptions reads) {
+        this.client = original.client;
+        this.bucket = original.bucket;
+        this.values = original.values;
+        this.missingIsFailure = original.missingIsFailure;
+        this.reads = reads;
+        this.writes = original.writes;
+        this.writeCall = original.writeCall;
+    }
+
+    /** The same client with other reads. A second one would send contexts that the writes of the first have outdated. Closing either closes both. */
+    public PipelineTarget reading(ReadOptions other) {
+        return new PipelineTarget(this, other);
+    }
+
     /** kvctl takes longer timeouts than the SDK does. */
     public static Duration bounded(Duration timeout) {
         return timeout.compareTo(QuorateClient.LONGEST_TIMEOUT) > 0 ? QuorateClient.LONGEST_TIMEOUT : timeout;

@@ -129,10 +129,11 @@ class CompareTest {
 
     @Test
     void aSavedRunCanBeShownWithSomeOfItsPeers() {
-        CompareResult all = result(OURS, store("Cold 5.0", 10, 1, 1, 1, 1, 1, 1), THEIRS);
+        StoreFigures oneReplica = store("Quorate, R=1", 10, 2, 2, 2, 2, 2, 2);
+        CompareResult all = result(OURS, store("Cold 5.0", 10, 1, 1, 1, 1, 1, 1), THEIRS, oneReplica);
 
-        assertThat(all.withPeers(List.of("other")).stores()).containsExactly(OURS, THEIRS);
-        assertThatThrownBy(() -> all.withPeers(List.of("etcd"))).hasMessageContaining("Cold 5.0; Other");
+        assertThat(all.withPeers(List.of("other")).stores()).containsExactly(OURS, THEIRS, oneReplica);
+        assertThatThrownBy(() -> all.withPeers(List.of("etcd"))).hasMessageEndingWith(": Cold 5.0; Other");
     }
 
     @Test

@@ -128,7 +128,7 @@ final class OwnNodesBenchIT {
 
         JsonObject result = JsonParser.parseString(Files.readString(folder.resolve("result.json")))
                 .getAsJsonObject();
-        assertThat(objects(result, "stores")).hasSize(4).allSatisfy(store -> {
+        assertThat(objects(result, "stores")).hasSize(5).allSatisfy(store -> {
             assertThat(report).contains(store.get("promise").getAsString());
             assertThat(objects(store, "turns")).hasSize(2).allSatisfy(turn -> {
                 assertThat(turn.getAsJsonObject("failures").keySet())
@@ -148,7 +148,7 @@ final class OwnNodesBenchIT {
         assertThat(folder.resolve(".quorate/compare/etcd")).doesNotExist();
         assertThat(compare("--from result.json --svg second.svg")).isEqualTo(report);
         assertThat(Files.readString(folder.resolve("second.svg")))
-                .contains(">Valkey ", ">etcd ", "uniform, 1 KB")
+                .contains(">Valkey ", ">etcd ", ">Quorate, R=1<", "uniform, 1 KB")
                 .isEqualTo(Files.readString(folder.resolve("first.svg")));
     }
 
