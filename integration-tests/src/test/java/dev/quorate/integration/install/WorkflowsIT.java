@@ -21,8 +21,8 @@ final class WorkflowsIT {
     }
 
     @Test
-    void shellcheckFindsNoMistakeInTheScriptThatTheyRun() throws Exception {
-        assertPasses("shellcheck --external-sources .ci/run");
+    void shellcheckFindsNoMistakeInTheScriptsThatTheyRun() throws Exception {
+        assertPasses("shellcheck --external-sources .ci/run distribution/release distribution/check-release");
     }
 
     private static void assertPasses(String command) throws Exception {
