@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>1.3.0</version>
+  <version>1.4.0</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>A decentralised, always-writable key-value store for small values, spoken to over gRPC.</description>

@@ -25,7 +25,7 @@ from ._transaction import ActionResult, AsyncTransaction, Condition, Transaction
 from ._update import DELETE
 from ._watch import AsyncWatch, Watch, WatchPage
 
-__version__ = "1.3.0"
+__version__ = "1.4.0"
 __all__ = [
     "BYTES",
     "COUNTER",
