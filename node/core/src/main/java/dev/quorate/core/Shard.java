@@ -424,7 +424,7 @@ public final class Shard {
     }
 
     private boolean isUnknown(NodeId peer) {
-        return peer.number() >= node.ring().state().nextNodeNumber();
+        return node.ring().state().statusOf(peer) == null;
     }
 
     /** A new node may serve clients before gossip has brought the ring that admits it. The router then chooses the event loop of the key. */

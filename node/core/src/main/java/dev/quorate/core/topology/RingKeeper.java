@@ -27,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,7 +46,7 @@ final class RingKeeper {
     /** Limit for the slots of all kept states: while much of a large ring moves, each state has megabytes. */
     private static final int REMEMBERED_SLOTS = 1 << 19;
 
-    /** Members that receive a newly committed state at once; the others get it by gossip. */
+    /** Members that receive a newly committed state at once, beside the voters; the others get it by gossip. */
     static final int MAX_DIRECT = 32;
 
     static final Duration FETCH_TIMEOUT = Duration.ofSeconds(2);
@@ -350,19 +351,35 @@ final class RingKeeper {
         List<NodeEntry> all = now.active();
         int start = context.random().nextInt(Math.max(1, all.size()));
         int sent = 0;
+        Set<NodeId> voters = Proposer.votersOf(List.of(base));
         for (NodeEntry former : base.active()) {
             // No node gossips with a removed node, so this is how it learns of its removal.
             if (!now.isActive(former.id()) && context.peers().reachable(former.id())) {
                 context.peers().call(former.id(), new PeerRequest.TellRing(update), FETCH_TIMEOUT, PeerCalls.NO_WAITER);
             }
         }
-        for (int k = 0; k < all.size() && sent < MAX_DIRECT; k++) {
+        for (int k = 0; k < all.size(); k++) {
             NodeId node = all.get((start + k) % all.size()).id();
-            if (!node.equals(self) && context.peers().reachable(node)) {
+            if ((sent < MAX_DIRECT || voters.contains(node)) && isReachablePeer(node)) {
                 context.peers().call(node, new PeerRequest.TellRing(update), FETCH_TIMEOUT, PeerCalls.NO_WAITER);
                 sent++;
             }
         }
+    }
+
+    private boolean isReachablePeer(NodeId node) {
+        return !node.equals(self) && context.peers().reachable(node);
+    }
+
+    /** Whom to ask for the ring that a peer has. No connection leads to a node that only a later ring knows, but the voters were sent that ring at once. */
+    private NodeId sourceOfRingOf(NodeId peer) {
+        if (state().statusOf(peer) != null) {
+            return peer;
+        }
+        List<NodeId> voters = Proposer.votersOf(List.of(state())).stream()
+                .filter(this::isReachablePeer)
+                .toList();
+        return voters.isEmpty() ? peer : voters.get(self.number() % voters.size());
     }
 
     /** Another node sends a committed state. */
@@ -412,17 +429,18 @@ final class RingKeeper {
         if (version.compareTo(version()) <= 0 || coming || peer.equals(self)) {
             return;
         }
+        NodeId source = sourceOfRingOf(peer);
         for (Pull pull : pulls) {
-            if (pull.peer.equals(peer)) {
+            if (pull.peer.equals(source)) {
                 return;
             }
         }
-        enqueue(new Pull(peer, version(), null));
+        enqueue(new Pull(source, version(), null));
     }
 
     /** Fetches the ring that another node has now; {@code done} receives whether this node has a later ring than before. */
     void pullFrom(NodeId peer, Consumer<Boolean> done) {
-        enqueue(new Pull(peer, version(), done));
+        enqueue(new Pull(sourceOfRingOf(peer), version(), done));
     }
 
     private void enqueue(Pull pull) {

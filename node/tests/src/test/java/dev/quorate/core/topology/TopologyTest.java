@@ -75,6 +75,24 @@ class TopologyTest {
     }
 
     @Test
+    void aMemberThatWasNotToldOfAnAdmissionFetchesItWithoutAConnectionToTheNewNode() {
+        TopologyWorld world = new TopologyWorld(id -> PlanWorld.evenly(2 * RingKeeper.MAX_DIRECT, 1, 8));
+        Topology asked = world.node(2).topology();
+        RingState admitted = committed(
+                world.await(done -> asked.admit(newcomer("a"), id -> false, DiskReports.NOT_ASKED, TIMEOUT, done)));
+        world.pass(Duration.ofMillis(100));
+        assertThat(world.nodes()).anyMatch(node -> !node.ring().equals(admitted));
+        assertThat(admitted.voters())
+                .allMatch(voter -> world.node(voter.number()).ring().equals(admitted));
+
+        NodeId added = admitted.withDisk("a").id();
+        world.nodes().forEach(node -> node.topology().heardOf(added, admitted.version()));
+        world.pass(Duration.ofMillis(100));
+
+        assertThat(world.nodes()).extracting(TopologyWorld.Node::ring).containsOnly(admitted);
+    }
+
+    @Test
     void foundersWhoseFilesDifferInAddressesAgreeFromTheFirstChangeOn() {
         TopologyWorld world = new TopologyWorld(reader -> RingState.genesis(
                 PlanWorld.evenly(5, 1, 5).active().stream()
