@@ -2,7 +2,9 @@ package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.proto.admin.v1.Problem;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,6 +121,22 @@ class AdminCommandsTest {
         node.hasAddressOfFirst = true;
 
         assertThat(kvctl("cluster", "status").out()).containsPattern("n1 +UNREACHABLE .* n2 answers at its address");
+    }
+
+    @Test
+    void statusDoesNotNameItselfAsTheNextStep() {
+        node.protectionGaps = List.of(
+                Problem.newBuilder()
+                        .setText("n1 is down.")
+                        .setNext("kvctl cluster status")
+                        .build(),
+                Problem.newBuilder()
+                        .setText("n4 is about to join.")
+                        .setNext("kvctl cluster plan")
+                        .build());
+
+        assertThat(kvctl("cluster", "status").err().lines())
+                .contains("warning: n1 is down.", "warning: n4 is about to join. Next: kvctl cluster plan");
     }
 
     @Test

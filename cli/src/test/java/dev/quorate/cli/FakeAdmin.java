@@ -47,6 +47,7 @@ import dev.quorate.proto.admin.v1.MoveKind;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.PauseTransfersRequest;
 import dev.quorate.proto.admin.v1.PauseTransfersResponse;
+import dev.quorate.proto.admin.v1.Problem;
 import dev.quorate.proto.admin.v1.PurgeHintsRequest;
 import dev.quorate.proto.admin.v1.PurgeHintsResponse;
 import dev.quorate.proto.admin.v1.RecoverClusterRequest;
@@ -73,6 +74,7 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -89,6 +91,8 @@ final class FakeAdmin implements AutoCloseable {
     volatile boolean hasAddressOfFirst;
 
     volatile long rescuedKeys;
+
+    volatile List<Problem> protectionGaps = List.of();
 
     /** Whether plans would fill the disk of n2. */
     volatile boolean lacksRoom;
@@ -436,6 +440,7 @@ final class FakeAdmin implements AutoCloseable {
                             .setPaused(paused)
                             .addVoters("n1")
                             .setRescuedKeys(rescuedKeys)
+                            .addAllProtectionGaps(protectionGaps)
                             .addMembers(member("n1")
                                     .setStatus(MemberStatus.MEMBER_STATUS_NORMAL)
                                     .setSlotsLeaving(left)

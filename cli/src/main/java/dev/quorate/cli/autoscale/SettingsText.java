@@ -9,7 +9,7 @@ final class SettingsText {
     private SettingsText() {}
 
     static String line(AutoscaleSettings settings) {
-        String line = "Settings: least " + settings.getLeast() + ", most " + settings.getMost() + ", capacity "
+        String line = "Settings: least " + settings.getLeast() + ", most " + most(settings) + ", capacity "
                 + settings.getCapacity() + ", target " + settings.getTarget() + ", join-after "
                 + duration(settings.getJoinAfter().getSeconds()) + ", leave-after "
                 + duration(settings.getLeaveAfter().getSeconds());
@@ -37,6 +37,10 @@ final class SettingsText {
             json.addProperty("atLeastUntil", end(settings));
         }
         return json;
+    }
+
+    private static String most(AutoscaleSettings settings) {
+        return settings.getMost() == 0 ? "0 (autoscaling is off)" : Integer.toString(settings.getMost());
     }
 
     private static String replaceAfter(AutoscaleSettings settings) {

@@ -244,9 +244,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                                     .map(MemberReport::member)
                                     .toList())
                     .ifPresent(this::say);
-            cluster.getProtectionGapsList()
-                    .forEach(gap -> say(
-                            "warning: " + gap.getText() + " Next: " + options().inSameCluster(gap.getNext())));
+            cluster.getProtectionGapsList().forEach(gap -> say(warning(gap)));
             cluster.getRemindersList()
                     .forEach(reminder -> say(
                             reminder.getText() + " To change that: " + options().inSameCluster(reminder.getNext())));
@@ -379,6 +377,13 @@ public final class ClusterStatusCommand extends KvctlCommand {
         double age =
                 seen.getHeartbeatAge().getSeconds() + seen.getHeartbeatAge().getNanos() / 1e9;
         return String.format(Locale.ROOT, "%.1f", age);
+    }
+
+    /** The nodes name this very command for readers of the live page. */
+    private String warning(Problem gap) {
+        boolean leadsHere = gap.getNext().equals("kvctl cluster status");
+        return "warning: " + gap.getText()
+                + (leadsHere ? "" : " Next: " + options().inSameCluster(gap.getNext()));
     }
 
     private static JsonObject gap(Problem gap) {

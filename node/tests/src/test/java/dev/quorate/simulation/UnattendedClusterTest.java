@@ -65,7 +65,8 @@ class UnattendedClusterTest extends UnattendedCluster {
         assertThat(gaps())
                 .containsExactly(
                         "n3 is down. The cluster does not replace it, because a slot needs 3 owners on different"
-                                + " hosts, and 2 hosts would be left; start its machine, or a new one. If a disk fills meanwhile, the cluster gives up that of n3.");
+                                + " hosts, and 2 hosts would be left; start its machine, or a new one."
+                                + " If another node's disk fills meanwhile, the cluster vacates n3, so that it can collect deleted keys.");
     }
 
     @Test

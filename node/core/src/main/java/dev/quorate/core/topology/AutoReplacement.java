@@ -91,7 +91,10 @@ final class AutoReplacement {
                 .orElse(null);
         boolean staysAsItIs = ring.isVacant(member) || mayBeBehindCutLine(member);
         if (staysAsItIs || filling == null) {
-            String advice = staysAsItIs ? "" : ". If a disk fills meanwhile, the cluster gives up that of " + member;
+            String advice = staysAsItIs
+                    ? ""
+                    : ". If another node's disk fills meanwhile, the cluster vacates " + member
+                            + ", so that it can collect deleted keys";
             String next = ring.scaling().isOn() ? "kvctl autoscale status" : STATUS;
             return waiting(new Objection(lacks + "; start its machine, or a new one" + advice, next), true);
         }
