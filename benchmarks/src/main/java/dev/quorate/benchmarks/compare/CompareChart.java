@@ -102,12 +102,12 @@ final class CompareChart {
 
     private String draw() {
         int height = ROWS_TOP + rows.size() * ROW_HEIGHT + MARGIN;
-        String title = "How many times better or worse Quorate is than other stores";
+        String title = "How many times better or worse Quorate is with its default quorums";
         Svg svg = new Svg(WIDTH, height, title);
         svg.rectangle(new Point(0.5, 0.5), WIDTH - 1, height - 1, Svg.background(), Svg.border());
         svg.text(new Point(MARGIN, 32), Anchor.start, 18, Svg.ink(), title);
         svg.text(new Point(MARGIN, 54), Anchor.start, FONT, Svg.faintInk(), result.conditions());
-        drawLegend(svg, 0, BEHIND, "Left: the other store is better");
+        drawLegend(svg, 0, BEHIND, "Left: Quorate is worse");
         drawLegend(svg, 1, AHEAD, "Right: Quorate is better");
         drawLegend(svg, 2, UNDECIDED, "The line reaches both sides");
         svg.text(new Point(WIDTH - MARGIN, 78), Anchor.end, FONT, Svg.faintInk(), "Logarithmic scale");
