@@ -66,7 +66,7 @@ class UnattendedClusterTest extends UnattendedCluster {
                 .containsExactly(
                         "n3 is down. The cluster does not replace it, because a slot needs 3 owners on different"
                                 + " hosts, and 2 hosts would be left; start its machine, or a new one."
-                                + " If another node's disk fills meanwhile, the cluster vacates n3, so that it can collect deleted keys.");
+                                + " If another node's disk fills meanwhile, the cluster vacates n3, so that deleted keys are collected.");
     }
 
     @Test

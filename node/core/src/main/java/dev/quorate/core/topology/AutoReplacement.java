@@ -94,7 +94,7 @@ final class AutoReplacement {
             String advice = staysAsItIs
                     ? ""
                     : ". If another node's disk fills meanwhile, the cluster vacates " + member
-                            + ", so that it can collect deleted keys";
+                            + ", so that deleted keys are collected";
             String next = ring.scaling().isOn() ? "kvctl autoscale status" : STATUS;
             return waiting(new Objection(lacks + "; start its machine, or a new one" + advice, next), true);
         }

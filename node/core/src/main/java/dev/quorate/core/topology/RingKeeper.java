@@ -46,7 +46,7 @@ final class RingKeeper {
     /** Limit for the slots of all kept states: while much of a large ring moves, each state has megabytes. */
     private static final int REMEMBERED_SLOTS = 1 << 19;
 
-    /** Members that receive a newly committed state at once, beside the voters; the others get it by gossip. */
+    /** Members that receive a newly committed state at once. Every voter does too; the others get it by gossip. */
     static final int MAX_DIRECT = 32;
 
     static final Duration FETCH_TIMEOUT = Duration.ofSeconds(2);
