@@ -31,6 +31,7 @@ import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.SourcePorts;
 import dev.quorate.testing.Patience;
 import io.grpc.Attributes;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -44,7 +45,6 @@ import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -249,14 +249,17 @@ class SeveralLoopsTest {
         return answer.join();
     }
 
-    /** All go to the second of two loops. */
+    /** All go to the second of two loops. Each socket keeps the port that it is given, since another test may take one that is released. */
     private static boolean closesAConnectionAfter(int waiting, NodeProcess node) throws IOException {
-        for (int opened = 0; ; opened++) {
+        int opened = 0;
+        while (true) {
             try (Socket socket = new Socket()) {
-                socket.bind(Objects.requireNonNull(
-                        SourcePorts.leadingTo(1, 2, node.clientAddress().port())));
+                socket.bind(null);
+                if (SourcePorts.loopOf(socket.getLocalPort(), 2) != 1) {
+                    continue;
+                }
                 socket.connect(node.clientAddress().resolve());
-                if (opened == waiting) {
+                if (opened++ == waiting) {
                     socket.setSoTimeout((int) Patience.LIMIT.toMillis());
                     return socket.getInputStream().read() < 0;
                 }
@@ -286,8 +289,10 @@ class SeveralLoopsTest {
                                         .hasReport()));
     }
 
+    /** Waits for the connection, since the channel tries another port if the chosen one has been taken meanwhile. */
     private static ManagedChannel toLoop(NodeProcess node, int loop, int loops) {
-        return NettyChannelBuilder.forAddress(node.clientAddress().resolve())
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        node.clientAddress().resolve())
                 .usePlaintext()
                 .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {
                     @Override
@@ -297,5 +302,7 @@ class SeveralLoopsTest {
                     }
                 })
                 .build();
+        awaitNodes().until(() -> channel.getState(true) == ConnectivityState.READY);
+        return channel;
     }
 }
