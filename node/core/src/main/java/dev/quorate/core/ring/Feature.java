@@ -64,13 +64,19 @@ public enum Feature {
     /** Linearizable keys can hold the intents of transactions, whose records lie in {@link TransactionBuckets}. */
     TRANSACTIONS(11),
     /** Plans keep the event loops of each node even, and a cluster with autoscaling splits its slots when the nodes need more. */
-    EVEN_LOOPS(11);
+    EVEN_LOOPS(11),
+    /** A coordinator offers a plain write to a second owner before any node stores it, and asks the owners before it repeats one. */
+    OFFERS(12),
+    /** A write that removes what its caller has not named needs the records of a majority, and {@code if_absent} those of R owners. */
+    MAJORITY_REMOVALS(12),
+    /** A counter keeps the number of a put apart from its increments. */
+    COUNTER_BASES(12);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 11;
+    public static final int LATEST_LEVEL = 12;
 
     private final int level;
 
