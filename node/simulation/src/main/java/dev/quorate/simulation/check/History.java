@@ -1,6 +1,7 @@
 package dev.quorate.simulation.check;
 
 import dev.quorate.core.operation.Overwrite;
+import dev.quorate.core.ring.Feature;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -19,10 +20,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@linkplain Evidence#BLACK_BOX black box} history has only that. A {@linkplain Evidence#WHITE_BOX white box} one
  * also has the observations of a witness inside the nodes. Then a write without a context supersedes exactly what its
- * coordinator held ({@link Write#coordinatorHeld}); otherwise it may have superseded anything written before it ended.
+ * coordinator held ({@link Write#coordinatorHeld}); otherwise it may have superseded anything that began before it ended,
+ * and before any answer had shown it.
  *
- * <p>A plain write may be made twice, and a write in between can supersede its first copy and be superseded by its second. A white box history tells the
- * copies apart by their dots, and has a {@link Write} for each. In a black box one, a client that may have read only the first copy need not replace it.
+ * <p>A write is stored once, unless it began {@linkplain #levelIs below level 12} or is {@linkplain Write#mayBeStoredTwice marked}. Then a write in between
+ * can supersede its first copy and be superseded by its second. A white box history tells the copies apart by their dots, and has a {@link Write} for
+ * each. In a black box one, a client that may have read only the first copy need not replace it.
  */
 public final class History {
     /** The kind of observations in the history. */
@@ -86,6 +89,10 @@ public final class History {
         private final BitSet uncovered;
 
         private long returned = Long.MAX_VALUE;
+        /** When the first answer that showed it reached its client. */
+        private long firstShown = Long.MAX_VALUE;
+
+        private boolean storedOnce = true;
         private Outcome outcome = Outcome.UNKNOWN;
         private List<String> acknowledgedBy = List.of();
         private boolean pastKnown;
@@ -154,7 +161,23 @@ public final class History {
             carried = true;
         }
 
-        /** The flags in the report of a write that had only this attempt. */
+        /** Exempts this write from the promise of a single copy. Call this before the write is sent. */
+        public void mayBeStoredTwice() {
+            synchronized (key.history) {
+                storedOnce = false;
+            }
+        }
+
+        boolean isStoredOnce() {
+            return storedOnce;
+        }
+
+        /** From then on, what it replaces is settled: it supersedes no write that begins later. */
+        long settled() {
+            return storedOnce ? Math.min(returned, firstShown) : returned;
+        }
+
+        /** The flags in the report of the write. */
         public void reported(boolean overwrote, boolean rewritten) {
             synchronized (key.history) {
                 overwrite = rewritten ? Overwrite.REWRITTEN : overwrote ? Overwrite.AT_ONCE : Overwrite.UNKNOWN;
@@ -173,7 +196,7 @@ public final class History {
         /** Black box: whether the answer may show a first copy of this write, which a second one outlives. */
         private boolean mayBeFirstCopyIn(Answer answer) {
             synchronized (key.history) {
-                boolean once = pastKnown || overwrite != null && overwrite != Overwrite.REWRITTEN;
+                boolean once = storedOnce || pastKnown || overwrite != null && overwrite != Overwrite.REWRITTEN;
                 boolean settled = outcome == Outcome.OK
                         && returned <= answer.invoked
                         && answer.r + byOwners > key.history.replicas(cluster);
@@ -405,6 +428,7 @@ public final class History {
     private final List<Removed> removed = new ArrayList<>();
     private final List<Long> clustersEqualAt = new ArrayList<>();
     private boolean monotonicReads;
+    private int level = Feature.LATEST_LEVEL;
 
     /** @param replicas N, the same for every key */
     public History(Evidence evidence, int replicas) {
@@ -424,6 +448,11 @@ public final class History {
     /** Reads repair before they answer, so that later reads show everything that an earlier one has shown. */
     public synchronized void promiseMonotonicReads() {
         monotonicReads = true;
+    }
+
+    /** For the writes that begin from now on, the lowest level that any node may use. The default is the latest level. */
+    public synchronized void levelIs(int lowest) {
+        level = lowest;
     }
 
     boolean monotonicReads() {
@@ -456,6 +485,7 @@ public final class History {
     public synchronized Write invoke(Intent intent, long now) {
         KeyHistory key = key(intent.key());
         Write write = new Write(key, key.writes.size(), intent, now, evidence);
+        write.storedOnce = level >= Feature.OFFERS.level();
         key.writes.add(write);
         return write;
     }
@@ -465,6 +495,7 @@ public final class History {
         Write second = invoke(first.intent, first.invoked);
         second.cluster = first.cluster;
         second.carried = first.carried;
+        second.storedOnce = false;
         first.secondCopy = second;
         first.rewritable = false;
         return second;
@@ -507,6 +538,7 @@ public final class History {
                 strangers.add(value);
             } else {
                 known.add(write);
+                write.firstShown = Math.min(write.firstShown, returned);
             }
         }
         Answer answer = new Answer(client, read, r, invoked, returned, last, known, strangers);

@@ -1,5 +1,6 @@
 package dev.quorate.simulation.check;
 
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.simulation.check.History.Answer;
 import dev.quorate.simulation.check.History.KeyHistory;
 import dev.quorate.simulation.check.History.Outcome;
@@ -26,13 +27,14 @@ import java.util.TreeSet;
  *   <li>I6: a session reads its own writes, and its writes supersede what it has read before; if reads repair before
  *       they answer, a later one never shows less than an earlier one
  *   <li>I7: once all replicas are equal, each of them alone answers as all do together
+ *   <li>I8: a write is stored once: no answer has its value twice, and no report says that it was rewritten
  *   <li>I12: values covered by an acknowledged deletion do not come back
  *   <li>I23: a write that reports {@code overwrote} supersedes every write that a majority of the owners had acknowledged before it began
  *   <li>D3: I5 holds between local quorums of one datacenter
  * </ul>
  *
  * Quorums meet only within a cluster. A linked cluster must show a write once the clusters have been equal.
- * I8 to I10 concern the inside of nodes: {@link Witness} checks them as they happen. I17 means that a healed cluster
+ * I9, I10 and the rest of I8 concern the inside of nodes: {@link Witness} checks them as they happen. I17 means that a healed cluster
  * does not answer.
  */
 public final class HistoryChecker {
@@ -72,6 +74,7 @@ public final class HistoryChecker {
             for (Answer answer : key.answers) {
                 valuesWereWritten(answer);
                 valuesAreConcurrent(answer);
+                valuesAreDistinct(answer);
                 contextIsHonest(answer);
                 sessionsAreOrdered(answer);
                 if (answer.isRead()) {
@@ -83,6 +86,7 @@ public final class HistoryChecker {
                 }
             }
             key.writes.forEach(this::sessionGoesOn);
+            key.writes.forEach(this::isNotRewritten);
             key.writes.stream().filter(Write::overwrote).forEach(this::earlierWritesAreGone);
             if (history.monotonicReads()) {
                 readsAreMonotonic();
@@ -134,6 +138,24 @@ public final class HistoryChecker {
                         violated("I3", "false siblings: " + newer + " superseded " + older + ": " + answer);
                     }
                 }
+            }
+        }
+
+        /** I8, in answers. */
+        private void valuesAreDistinct(Answer answer) {
+            BitSet shown = new BitSet();
+            for (Write value : answer.values) {
+                if (shown.get(value.index) && value.isStoredOnce()) {
+                    violated("I8", value + " is stored twice: " + answer);
+                }
+                shown.set(value.index);
+            }
+        }
+
+        /** I8, in reports. */
+        private void isNotRewritten(Write write) {
+            if (write.overwrite == Overwrite.REWRITTEN && write.isStoredOnce()) {
+                violated("I8", write + " reports that it was stored a second time");
             }
         }
 
@@ -402,7 +424,7 @@ public final class HistoryChecker {
         }
 
         /**
-         * Without white box evidence, a write without a context may have replaced every write begun before it ended.
+         * Without white box evidence, a write without a context may have replaced every write begun before it was settled.
          */
         private boolean blindWriteMayReplace(Write write, Answer answer) {
             for (Write blind : key.writes) {
@@ -410,7 +432,7 @@ public final class HistoryChecker {
                         && blind != write
                         && blind.outcome() != Outcome.NOTHING_WRITTEN
                         && blind.invoked <= answer.returned
-                        && blind.returned() > write.invoked) {
+                        && blind.settled() > write.invoked) {
                     return true;
                 }
             }

@@ -86,6 +86,7 @@ public final class RecordedWrite {
                 world.now());
         write.cluster = cluster.number();
         write.attemptAt(request.id());
+        write.mayBeStoredTwice();
         attempts.add(write);
         if (request.has(Trait.CARRIED)) {
             write.carriesItsContext();

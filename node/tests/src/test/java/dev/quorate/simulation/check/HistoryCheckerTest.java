@@ -153,7 +153,50 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void aRewrittenValueOutlivesOnlyWritesThatReadItBeforeItsAnswer() {
+    void seesAPlainWriteReplaceAWriteThatHadReadIt() {
+        Write plain = invoke("c1", null);
+        put("worker", read(2, plain));
+        plain.acknowledged(++now, List.of());
+        lastRead(plain);
+
+        assertThat(check()).contains("I1", "I5");
+    }
+
+    @Test
+    void seesARepetitionReplaceAWriteThatBeganAfterAReadHadShownIt() {
+        Write unanswered = invoke("c1", null);
+        read(2, unanswered);
+        put("c2", Seen.NOTHING);
+        lastRead(unanswered);
+
+        assertThat(check()).contains("I1", "I5");
+    }
+
+    @Test
+    void seesTwoCopiesOfOneWriteUnlessItIsExempt() {
+        Write twice = put("c1", Seen.NOTHING);
+        lastRead(twice, twice);
+        assertThat(check()).contains("I8");
+
+        twice.mayBeStoredTwice();
+        assertThat(check()).doesNotContain("I8");
+    }
+
+    @Test
+    void seesAReportOfASecondCopyFromLevel12On() {
+        history.levelIs(11);
+        Write earlier = invoke("c1", null);
+        history.levelIs(12);
+        earlier.reported(true, true);
+        assertThat(check()).isEmpty();
+
+        put("c1", null).reported(true, true);
+        assertThat(check()).containsExactly("I8");
+    }
+
+    @Test
+    void belowLevel12ARewrittenValueOutlivesOnlyWritesThatReadItBeforeItsAnswer() {
+        history.levelIs(11);
         Write plain = invoke("c1", null);
         Write early = put("c2", read(2, plain));
         plain.acknowledged(++now, List.of());
