@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param carried whether an SDK has remembered the context, and the caller gave none
  * @param mutation null for a put or delete
  * @param window null if the client gave none
+ * @param callAgeMillis since the call's first attempt that may have been applied was sent; 0 if the client gave none
  */
 public record ClientWrite(
         String bucket,
@@ -38,9 +39,52 @@ public record ClientWrite(
         boolean carried,
         @Nullable Mutation mutation,
         @Nullable FixedExpiry fixedExpiry,
-        @Nullable AttemptWindow window) {
+        @Nullable AttemptWindow window,
+        int callAgeMillis) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
+
+    /** Without a call age. */
+    public ClientWrite(
+            String bucket,
+            Bytes key,
+            @Nullable Bytes value,
+            Bytes contextToken,
+            Consistency consistency,
+            OptionalInt w,
+            OptionalInt pw,
+            boolean returnSiblings,
+            boolean ifAbsent,
+            Bytes requestId,
+            int attempt,
+            @Nullable Mode mode,
+            boolean ifCurrent,
+            @Nullable Duration expireAfter,
+            boolean carried,
+            @Nullable Mutation mutation,
+            @Nullable FixedExpiry fixedExpiry,
+            @Nullable AttemptWindow window) {
+        this(
+                bucket,
+                key,
+                value,
+                contextToken,
+                consistency,
+                w,
+                pw,
+                returnSiblings,
+                ifAbsent,
+                requestId,
+                attempt,
+                mode,
+                ifCurrent,
+                expireAfter,
+                carried,
+                mutation,
+                fixedExpiry,
+                window,
+                0);
+    }
 
     /** Without a window. */
     public ClientWrite(
@@ -169,7 +213,8 @@ public record ClientWrite(
                 carried,
                 mutation,
                 fixedExpiry,
-                window);
+                window,
+                callAgeMillis);
     }
 
     /** The same key and options, with a mutation in place of the value. */
@@ -192,7 +237,8 @@ public record ClientWrite(
                 carried,
                 change,
                 fixedExpiry,
-                window);
+                window,
+                callAgeMillis);
     }
 
     public ClientWrite within(@Nullable AttemptWindow times) {
@@ -214,7 +260,31 @@ public record ClientWrite(
                 carried,
                 mutation,
                 fixedExpiry,
-                times);
+                times,
+                callAgeMillis);
+    }
+
+    public ClientWrite withCallAge(int millis) {
+        return new ClientWrite(
+                bucket,
+                key,
+                value,
+                contextToken,
+                consistency,
+                w,
+                pw,
+                returnSiblings,
+                ifAbsent,
+                requestId,
+                attempt,
+                mode,
+                ifCurrent,
+                expireAfter,
+                carried,
+                mutation,
+                fixedExpiry,
+                window,
+                millis);
     }
 
     /** The size of the value or mutation. */

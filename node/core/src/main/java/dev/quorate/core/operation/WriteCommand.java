@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param mutation null for a put or delete
  * @param level from which {@code w} was computed, and is computed again if the replicas are raised; null if the client gave a number
  * @param window null unless the client gave one, and the bucket has the type latest or set
+ * @param callAgeMillis since the call's first attempt that may have been applied was sent; 0 for a first attempt, below level 12, and if it is not known
  */
 public record WriteCommand(
         Key key,
@@ -48,20 +49,78 @@ public record WriteCommand(
         boolean carried,
         @Nullable Mutation mutation,
         @Nullable Consistency level,
-        @Nullable AttemptWindow window) {
+        @Nullable AttemptWindow window,
+        int callAgeMillis) {
+    /** Without a call age. */
+    public WriteCommand(
+            Key key,
+            Sibling.Content kind,
+            Bytes value,
+            @Nullable CausalContext seen,
+            int w,
+            int pw,
+            boolean ifAbsent,
+            boolean returnSiblings,
+            Bytes requestId,
+            int attempt,
+            Mode mode,
+            boolean localQuorum,
+            boolean ifCurrent,
+            int expireAfterSeconds,
+            int expirySeconds,
+            int earlyMillis,
+            boolean shortens,
+            boolean carried,
+            @Nullable Mutation mutation,
+            @Nullable Consistency level,
+            @Nullable AttemptWindow window) {
+        this(
+                key,
+                kind,
+                value,
+                seen,
+                w,
+                pw,
+                ifAbsent,
+                returnSiblings,
+                requestId,
+                attempt,
+                mode,
+                localQuorum,
+                ifCurrent,
+                expireAfterSeconds,
+                expirySeconds,
+                earlyMillis,
+                shortens,
+                carried,
+                mutation,
+                level,
+                window,
+                0);
+    }
+
     public WriteCommand withW(int required) {
-        return with(required, requestId, expirySeconds);
+        return with(required, requestId, expirySeconds, callAgeMillis);
     }
 
     public WriteCommand withRequestId(Bytes id) {
-        return with(w, id, expirySeconds);
+        return with(w, id, expirySeconds, callAgeMillis);
     }
 
     public WriteCommand withExpiry(int seconds) {
-        return with(w, requestId, seconds);
+        return with(w, requestId, seconds, callAgeMillis);
     }
 
-    private WriteCommand with(int required, Bytes id, int expiry) {
+    /** The same attempt after it has waited so long. An age that is not known stays so. */
+    public WriteCommand agedBy(long millis) {
+        if (callAgeMillis == 0 || millis <= 0) {
+            return this;
+        }
+        return with(
+                w, requestId, expirySeconds, callAgeMillis + (int) Math.min(millis, Integer.MAX_VALUE - callAgeMillis));
+    }
+
+    private WriteCommand with(int required, Bytes id, int expiry, int ageMillis) {
         return new WriteCommand(
                 key,
                 kind,
@@ -83,7 +142,8 @@ public record WriteCommand(
                 carried,
                 mutation,
                 level,
-                window);
+                window,
+                ageMillis);
     }
 
     /** The size of the value or mutation. */

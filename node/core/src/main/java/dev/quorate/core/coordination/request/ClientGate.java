@@ -230,7 +230,12 @@ public final class ClientGate {
                 write.carried(),
                 write.mutation(),
                 write.w().isEmpty() ? write.consistency() : null,
-                window(write, bucket));
+                window(write, bucket),
+                callAgeMillis(write));
+    }
+
+    private int callAgeMillis(ClientWrite write) {
+        return write.attempt() > 1 && local.node().ring().state().allows(Feature.OFFERS) ? write.callAgeMillis() : 0;
     }
 
     public static void checkRequestId(Bytes id) throws RefusedException {

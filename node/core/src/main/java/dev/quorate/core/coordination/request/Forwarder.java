@@ -133,8 +133,11 @@ public final class Forwarder {
             Duration timeout,
             Consumer<Result<WriteAnswer>> done) {
         forwarded.increment();
+        long beganNanos = node.clock().nanos();
         new Hop<>(
-                        epoch -> new PeerRequest.ForwardWrite(command, epoch),
+                        // The call grows older while owners refuse it.
+                        epoch -> new PeerRequest.ForwardWrite(
+                                command.agedBy((node.clock().nanos() - beganNanos) / 1_000_000), epoch),
                         hash,
                         owners,
                         command.localQuorum(),

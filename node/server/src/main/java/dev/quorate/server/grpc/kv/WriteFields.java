@@ -53,6 +53,7 @@ final class WriteFields extends KeyRequest {
     private @Nullable TimeFields keptExpireTime;
     private @Nullable TimeFields expireTime;
     private @Nullable AttemptWindow window;
+    private int callAgeMillis;
 
     WriteFields(KeyCall kind) {
         this.kind = kind;
@@ -154,6 +155,7 @@ final class WriteFields extends KeyRequest {
                 case WriteOptions.EXPIRE_TIME_FIELD_NUMBER | DELIMITED ->
                     expireTime = TimeFields.merged(in, expireTime);
                 case WriteOptions.WINDOW_FIELD_NUMBER | DELIMITED -> mergeWindow(in);
+                case WriteOptions.CALL_AGE_MILLIS_FIELD_NUMBER | VARINT -> callAgeMillis = in.int32();
                 default -> in.skip();
             }
         }
@@ -222,7 +224,8 @@ final class WriteFields extends KeyRequest {
                 carried,
                 mutation(),
                 fixedExpiry(),
-                window));
+                window,
+                callAgeMillis < 0 ? Integer.MAX_VALUE : callAgeMillis));
     }
 
     private @Nullable Mutation mutation() {

@@ -433,6 +433,7 @@ final class PeerCodec {
                 .setReturnSiblings(command.returnSiblings())
                 .setRequestId(ProtoValues.wrap(command.requestId()))
                 .setAttempt(command.attempt())
+                .setCallAgeMillis(command.callAgeMillis())
                 .setSloppy(command.mode() == Mode.SLOPPY)
                 .setLevel(QuorumLevelCodec.message(command.level()))
                 .setLocalQuorum(command.localQuorum())
@@ -482,7 +483,8 @@ final class PeerCodec {
                 message.getCarried(),
                 mutation(message),
                 QuorumLevelCodec.level(message.getLevel()),
-                message.hasUntilMillis() ? window(message) : null);
+                message.hasUntilMillis() ? window(message) : null,
+                notNegative(message.getCallAgeMillis()));
     }
 
     private static AttemptWindow window(ForwardWrite message) {

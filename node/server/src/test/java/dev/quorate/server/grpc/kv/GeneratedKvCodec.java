@@ -187,7 +187,8 @@ final class GeneratedKvCodec {
                         ? new AttemptWindow(
                                 options.getWindow().getAfterMillis(),
                                 options.getWindow().getUntilMillis())
-                        : null));
+                        : null,
+                options.getCallAgeMillis() < 0 ? Integer.MAX_VALUE : options.getCallAgeMillis()));
     }
 
     private static @Nullable FixedExpiry fixedExpiry(WriteOptions options) {

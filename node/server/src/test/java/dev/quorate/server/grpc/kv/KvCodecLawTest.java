@@ -86,24 +86,26 @@ class KvCodecLawTest {
             Random random = new Random(seed);
             boolean delete = random.nextBoolean();
             ClientWrite expected = new ClientWrite(
-                    "b" + random.nextInt(9),
-                    anyBytes(random),
-                    delete ? null : anyBytes(random),
-                    anyBytes(random),
-                    anyLevel(random),
-                    anyCount(random),
-                    anyCount(random),
-                    random.nextBoolean(),
-                    random.nextBoolean(),
-                    anyBytes(random),
-                    random.nextInt(4),
-                    anyMode(random));
+                            "b" + random.nextInt(9),
+                            anyBytes(random),
+                            delete ? null : anyBytes(random),
+                            anyBytes(random),
+                            anyLevel(random),
+                            anyCount(random),
+                            anyCount(random),
+                            random.nextBoolean(),
+                            random.nextBoolean(),
+                            anyBytes(random),
+                            random.nextInt(4),
+                            anyMode(random))
+                    .withCallAge(random.nextInt(3));
             WriteOptions.Builder options = WriteOptions.newBuilder()
                     .setConsistencyValue(expected.consistency().ordinal())
                     .setReturnSiblings(expected.returnSiblings())
                     .setIfAbsent(expected.ifAbsent())
                     .setRequestId(ProtoValues.wrap(expected.requestId()))
                     .setAttempt(expected.attempt())
+                    .setCallAgeMillis(expected.callAgeMillis())
                     .setModeValue(number(expected.mode()));
             expected.w().ifPresent(options::setW);
             expected.pw().ifPresent(options::setPw);

@@ -323,7 +323,8 @@ class PeerCodecLawTest {
                                 anyLevel(random),
                                 random.nextBoolean()
                                         ? null
-                                        : new AttemptWindow(random.nextInt(1000), 1000 + random.nextInt(1000))),
+                                        : new AttemptWindow(random.nextInt(1000), 1000 + random.nextInt(1000)),
+                                random.nextInt(3)),
                         random.nextInt(100));
             }
         };
