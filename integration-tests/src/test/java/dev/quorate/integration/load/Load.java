@@ -3,7 +3,9 @@ package dev.quorate.integration.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.core.ring.Feature;
 import dev.quorate.integration.cluster.Cluster;
+import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
@@ -94,6 +96,7 @@ public final class Load implements AutoCloseable {
     private final WriteOptions blindWrites;
     private volatile UnaryOperator<QuorateClient.Builder> credentials;
     private volatile boolean connected;
+    private volatile int level;
 
     private Load(
             Budget budget,
@@ -122,6 +125,7 @@ public final class Load implements AutoCloseable {
                         clients,
                         ReadOptions.DEFAULT.withR(QUORUM),
                         WriteOptions.DEFAULT.withW(QUORUM)),
+                cluster,
                 seeds,
                 clients);
     }
@@ -130,12 +134,14 @@ public final class Load implements AutoCloseable {
     public static Load startWithDefaults(Cluster cluster, int clients, Budget budget) {
         return start(
                 new Load(budget, cluster::authorize, clients, ReadOptions.DEFAULT, WriteOptions.DEFAULT),
+                cluster,
                 List.of(cluster.seeds()),
                 clients);
     }
 
-    private static Load start(Load load, List<String> seeds, int clients) {
+    private static Load start(Load load, Cluster cluster, List<String> seeds, int clients) {
         try {
+            load.followTheLevelOf(cluster);
             for (int i = 0; i < clients; i++) {
                 Client one = load.new Client("c" + i, seeds.get(i % seeds.size()), new Random(Trial.SEED * 1_000 + i));
                 load.working.add(one);
@@ -161,6 +167,21 @@ public final class Load implements AutoCloseable {
             load.close();
             throw failed;
         }
+    }
+
+    /** The writes that begin from now on are held to the promises of the level that all living nodes have. Call it after an upgrade. */
+    public void followTheLevelOf(Cluster cluster) {
+        int lowest = cluster.nodes().stream()
+                .filter(ClusterNode::alive)
+                .mapToInt(node -> node.cluster().getLevel())
+                .min()
+                .orElseThrow();
+        history.levelIs(lowest);
+        level = lowest;
+    }
+
+    boolean isPromised(Feature feature) {
+        return level >= feature.level();
     }
 
     /**

@@ -133,6 +133,11 @@ public final class Trial implements AutoCloseable {
         alsoServe(typed.get()::awaitRound);
     }
 
+    /** The client of {@link #useEveryType} also overwrites and deletes keys, and removes items. */
+    public void reviseEveryType() {
+        typed.orElseThrow().alsoRevise();
+    }
+
     /** Waits until every client is served in the present state of the cluster. A fault must last until then, or a long timeout would hide a missing failover. */
     public void serve() {
         load.serveAll(what, () -> demands.forEach(Runnable::run));

@@ -13,7 +13,10 @@ import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.WriteOptions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +27,8 @@ import java.util.stream.Stream;
  * A sequential client that goes round all bucket types and all nodes. Each step writes and reads a new key whose first owner is that node, so every round meets
  * a faulty one, and no later write can hide a lost one. A step that fails is repeated with another key of the same owner.
  *
+ * <p>After {@link #alsoRevise}, a step in a bucket of latest values, counters or sets also changes a lasting key of that owner, see {@link Revisions}.
+ *
  * <p>The client has the default timeout. All its {@link Repetitions} then end before the keepalive of gRPC closes the connection to a frozen node, which would
  * hide a missing failover.
  */
@@ -33,6 +38,8 @@ public final class TypedWrites implements AutoCloseable {
 
     /** Their buckets have the same names. */
     private static final List<String> OTHER_TYPES = List.of("linearizable", "latest", "counter", "set");
+
+    private static final List<String> REVISED_TYPES = List.of("latest", "counter", "set");
 
     /** Between two steps while no round is demanded. It leaves the processor to the nodes that start. */
     private static final long PAUSE_MILLIS = 100;
@@ -53,9 +60,11 @@ public final class TypedWrites implements AutoCloseable {
     private final QuorateClient client;
     private final List<Step> round = new ArrayList<>();
     private final List<Written> written = new ArrayList<>();
+    private final Map<Step, Revisions> revised = new HashMap<>();
     private final FutureTask<Void> writer = new FutureTask<>(this::writeUntilStopped);
     private volatile int steps;
     private volatile int demandedSteps;
+    private volatile boolean revises;
     private volatile boolean stopped;
 
     private TypedWrites(Cluster cluster, Budget budget, Consumer<Load.Failed> failures) {
@@ -77,6 +86,10 @@ public final class TypedWrites implements AutoCloseable {
                 .forEach(bucket -> cluster.nodes().forEach(node -> writes.round.add(new Step(bucket, node.id()))));
         new Thread(writes.writer, "typed-writes").start();
         return writes;
+    }
+
+    void alsoRevise() {
+        revises = true;
     }
 
     /** Waits for a whole round that begins after this call. */
@@ -128,6 +141,9 @@ public final class TypedWrites implements AutoCloseable {
             Written write = new Written(step.bucket, key);
             written.add(write);
             assertHolds(client, write);
+            if (revises && REVISED_TYPES.contains(step.bucket)) {
+                revise(step, bucket);
+            }
             return write;
         } catch (QuorateException failure) {
             Load.Failed failed = new Load.Failed(beganNanos, System.nanoTime(), NAME, what, failure);
@@ -135,6 +151,14 @@ public final class TypedWrites implements AutoCloseable {
             budget.charge(NAME, failed);
             throw failure;
         }
+    }
+
+    /** A key is put back only if its calls succeed, so a new one follows a failure. */
+    private void revise(Step step, Bucket<String> bucket) {
+        Revisions key = Objects.requireNonNullElseGet(
+                revised.remove(step), () -> new Revisions(step.bucket, newKeyAt(step.owner, bucket)));
+        key.revise(client);
+        revised.put(step, key);
     }
 
     /** A key with the draw 0 stays with its first owner as long as that node has any share. */
@@ -174,6 +198,7 @@ public final class TypedWrites implements AutoCloseable {
         stop();
         try (QuorateClient reader = cluster.client()) {
             written.forEach(write -> assertHolds(reader, write));
+            revised.values().forEach(key -> key.assertHolds(reader));
         }
     }
 
