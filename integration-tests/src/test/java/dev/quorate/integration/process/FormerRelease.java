@@ -33,7 +33,9 @@ public enum FormerRelease {
     WITHOUT_WINDOWS,
     /** Version 1.2.0, which has level 9. Its nodes rescue no writes. */
     WITHOUT_RESCUES,
-    /** The release before this one. */
+    /** Version 1.3.0, which has level 10. */
+    WITHOUT_TRANSACTIONS,
+    /** The release before this one: version 1.4.0, which has level 11. */
     PREVIOUS;
 
     private static final Path REPOSITORY =

@@ -77,14 +77,21 @@ final class FormerSdksIT {
     }
 
     @TestFactory
+    Stream<DynamicTest> theSdksWithoutTransactionsWorkWithTheseNodes() throws Exception {
+        return quickSituationsOf(
+                FormerSdks.unpack(FormerRelease.WITHOUT_TRANSACTIONS, folder.resolve("without-transactions")));
+    }
+
+    @TestFactory
     Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
         return quickSituationsOf(FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous")));
     }
 
     /** Each SDK adds to a key that transactions change all the time, together with its twin. */
     @Test
-    void thePreviousSdksWorkBesideTransactions() throws Throwable {
-        FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("beside-transactions"));
+    void theSdksWithoutTransactionsWorkBesideThem() throws Throwable {
+        FormerSdks former =
+                FormerSdks.unpack(FormerRelease.WITHOUT_TRANSACTIONS, folder.resolve("beside-transactions"));
         SdkDrivers drivers = former.allSdks();
         Situation adding = Situation.of(
                 "Increments of a key that transactions lock",

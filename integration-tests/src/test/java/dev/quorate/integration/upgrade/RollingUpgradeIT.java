@@ -54,6 +54,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -116,13 +118,11 @@ final class RollingUpgradeIT {
             replace(trial, back, Programs.THIS_RELEASE);
 
             trial.phase("the level is raised, and the nodes convert");
-            Programs.Ended upgraded = StalledPeers.outlast(() -> cluster.kvctl("cluster", "upgrade", "--yes"));
-            assertThat(upgraded.exitCode()).as("%s", upgraded).isZero();
+            raiseTheLevel(trial);
             untouched.putAll(writeOnce(client, "at the new level"));
             await("the conversion to sorted runs")
                     .pollInterval(POLL)
                     .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("storage_only_runs") == 1));
-            assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
             trial.goOnFor(OPERATIONS);
             assertServesTypes(cluster, client);
             assertAnEarlierSdkUsesGroups(cluster, client);
@@ -187,6 +187,12 @@ final class RollingUpgradeIT {
     }
 
     @Test
+    void aClusterOfTheReleaseWithoutTransactionsGoesForwardAndBack() throws Exception {
+        goForwardAndBackWithAGateway(
+                "upgrade from the release without transactions", FormerRelease.WITHOUT_TRANSACTIONS);
+    }
+
+    @Test
     void aClusterOfThePreviousReleaseGoesForwardAndBack() throws Exception {
         goForwardAndBackWithAGateway("upgrade from the previous release", FormerRelease.PREVIOUS);
     }
@@ -202,6 +208,9 @@ final class RollingUpgradeIT {
                 GatewayWrites redis = new GatewayWrites(trial, folder)) {
             TypedWrites.createBuckets(cluster);
             trial.useEveryType();
+            if (release == FormerRelease.PREVIOUS) {
+                trial.reviseEveryType();
+            }
             assertThat(cluster.nodes())
                     .allSatisfy(node -> assertThat(node.metric("loops")).isEqualTo(2));
             redis.start(previousKvctl);
@@ -216,15 +225,12 @@ final class RollingUpgradeIT {
             untouched.putAll(writeOnce(client, "with both releases"));
             assertRefusesTheUpgrade(cluster, back);
             replace(trial, back, Programs.THIS_RELEASE);
-            assertThatThrownBy(() -> transfer(client, "too early").commit())
-                    .hasMessageContaining("kvctl cluster upgrade");
-            assertThat(cluster.kvctl("txn", "--bucket", "linearizable", "--incr", "ann=1")
-                            .err())
-                    .contains("kvctl cluster upgrade");
+            if (release.compareTo(FormerRelease.WITHOUT_TRANSACTIONS) <= 0) {
+                assertRefusesTransactions(cluster, client);
+            }
 
             trial.phase("the level is raised");
-            cluster.upgrade();
-            assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
+            raiseTheLevel(trial);
             redis.awaitAWrite();
             assertThat(Starvation.outlast(transfer(client, "at the new level")::commit))
                     .extracting(ActionResult::number)
@@ -237,6 +243,32 @@ final class RollingUpgradeIT {
             trial.judge();
             awaitEveryReplicaHolds(cluster, untouched);
         }
+    }
+
+    /** All clients write without a pause while the command runs, so that some writes meet nodes at both levels. */
+    private static void raiseTheLevel(Trial trial) throws InterruptedException, ExecutionException {
+        Cluster cluster = trial.cluster();
+        FutureTask<Programs.Ended> command =
+                new FutureTask<>(() -> StalledPeers.outlast(() -> cluster.kvctl("cluster", "upgrade", "--yes")));
+        new Thread(command, "cluster-upgrade").start();
+        trial.load().atFullSpeed(() -> {
+            do {
+                trial.serve();
+            } while (!command.isDone());
+        });
+        Programs.Ended upgraded = command.get();
+        assertThat(upgraded.exitCode()).as("%s", upgraded).isZero();
+        Polls.sparingly("all nodes have the latest level")
+                .until(() ->
+                        cluster.nodes().stream().allMatch(node -> node.cluster().getLevel() == Feature.LATEST_LEVEL));
+        trial.load().followTheLevelOf(cluster);
+    }
+
+    private static void assertRefusesTransactions(Cluster cluster, QuorateClient client) {
+        assertThatThrownBy(() -> transfer(client, "too early").commit()).hasMessageContaining("kvctl cluster upgrade");
+        assertThat(cluster.kvctl("txn", "--bucket", "linearizable", "--incr", "ann=1")
+                        .err())
+                .contains("kvctl cluster upgrade");
     }
 
     private static Transaction transfer(QuorateClient client, String id) {

@@ -16,7 +16,7 @@ class PlansOfReleasesTest {
     /** From the classes of release 1.3.0. It must never be renewed. */
     private static final long LEVEL_10 = 1855559889L;
 
-    /** It must not be renewed once a release has level 11. */
+    /** That of release 1.4.0. It must never be renewed. */
     private static final long LEVEL_11 = 233283263L;
 
     @Test
