@@ -32,6 +32,8 @@ import picocli.CommandLine.Option;
             "It also lets the cluster replace dead nodes: kvctl autoscale set --replace-after.",
             "Level 10 collects the keys of new local buckets while a link is down.",
             "Level 11 adds transactions.",
+            "Level 12 stores each plain write once, refuses a removal that reaches no majority,",
+            "and keeps concurrent puts of a counter from adding up.",
             "Exits with 6 if a node runs an earlier release or is unreachable.",
             "",
             "Example:",
