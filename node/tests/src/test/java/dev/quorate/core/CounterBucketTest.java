@@ -9,6 +9,7 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.CounterRules;
@@ -69,13 +70,16 @@ class CounterBucketTest {
     }
 
     @Test
-    void onlyTheValueCanOverflow() {
-        world.increment(world.a, Long.MAX_VALUE);
-        assertThat(world.refused(world.a, world.incrementing(1, null)).kind()).isEqualTo(Failure.Kind.REQUEST_INVALID);
-        world.deleteAt(world.a);
-        assertThat(world.increment(world.a, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
-        world.putAt(world.a, Long.toString(Long.MIN_VALUE));
-        assertThat(world.refused(world.a, world.incrementing(-1, null)).kind()).isEqualTo(Failure.Kind.REQUEST_INVALID);
+    void belowTheLevelOfBasesOnlyTheValueCanOverflow() {
+        MergingWorld former = new MergingWorld(BucketType.COUNTER, Feature.COUNTER_BASES.level() - 1);
+        former.increment(former.a, Long.MAX_VALUE);
+        assertThat(former.refused(former.a, former.incrementing(1, null)).kind())
+                .isEqualTo(Failure.Kind.REQUEST_INVALID);
+        former.deleteAt(former.a);
+        assertThat(former.increment(former.a, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
+        former.putAt(former.a, Long.toString(Long.MIN_VALUE));
+        assertThat(former.refused(former.a, former.incrementing(-1, null)).kind())
+                .isEqualTo(Failure.Kind.REQUEST_INVALID);
     }
 
     @Test

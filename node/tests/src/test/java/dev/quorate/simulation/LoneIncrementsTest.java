@@ -83,6 +83,27 @@ class LoneIncrementsTest extends UnattendedCluster {
     }
 
     @Test
+    void aLonePutIsListedWithTheIncrementsAfterIt() {
+        found(3);
+        increment(1, "views", 100, Consistency.ALL);
+        cutOff();
+        send(3, request("views", Bytes.utf8("40"), Consistency.ONE));
+        increment(3, "views", 2, Consistency.ONE);
+
+        assertThat(waitingNumbers()).as("rescued numbers").containsExactly(42L);
+    }
+
+    @Test
+    void thePutOfAnotherNodeIsNotListed() {
+        found(3);
+        send(1, request("views", Bytes.utf8("100"), Consistency.ALL));
+        cutOff();
+        increment(3, "views", 5, Consistency.ONE);
+
+        assertThat(waitingNumbers()).as("rescued numbers").containsExactly(5L);
+    }
+
+    @Test
     void aSumFromALinkedClusterSwallowsNoLoneIncrement() {
         found(3);
         increment(1, "views", 100, Consistency.ALL);
@@ -100,6 +121,8 @@ class LoneIncrementsTest extends UnattendedCluster {
     @WithMistakes
     void eachMissingRuleIsCaught() {
         assertCaught("Y11_ONLY_NEW_SHARES_ARE_RESCUED", this::onlyItsOwnIncrementsAreListed, "rescued numbers");
+        assertCaught("N10_NO_BASE_IS_RESCUED", this::aLonePutIsListedWithTheIncrementsAfterIt, "rescued numbers");
+        assertCaught("N10_EVERY_BASE_IS_RESCUED", this::thePutOfAnotherNodeIsNotListed, "rescued numbers");
         assertCaught("Y11_ANY_SUM_IS_TAKEN", this::aSumFromALinkedClusterSwallowsNoLoneIncrement, "rescued numbers");
     }
 

@@ -16,6 +16,7 @@ import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.UserCatalog;
 import dev.quorate.core.runtime.ClusterClock;
+import dev.quorate.core.version.CounterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -252,6 +253,20 @@ final class RemoteCluster {
         return own != null && own.equals(theirs);
     }
 
+    /**
+     * The link closes at the first look after this node has learned of a higher level. A record of that level can be here earlier, from this node or from
+     * one with a newer ring (rules.md N10).
+     */
+    private boolean canRead(PeerRequest request) {
+        CounterState counter = request instanceof PeerRequest.Replicate record
+                ? record.object().counter()
+                : null;
+        return counter == null
+                || counter.base() == null
+                || (contact instanceof Contact.Greeted greeted
+                        && greeted.greeting().level() >= Feature.COUNTER_BASES.level());
+    }
+
     /** @param then receives null if there was no answer */
     void call(PeerRequest request, Consumer<@Nullable PeerReply> then) {
         PeerCalls.Waiter waiter = new PeerCalls.Waiter() {
@@ -283,7 +298,7 @@ final class RemoteCluster {
             }
         };
         // A stream that has opened since the last look may lead to a node with other buckets.
-        if (isOpen() && sendsAlike(contact, transport.contact(link.number()))) {
+        if (isOpen() && sendsAlike(contact, transport.contact(link.number())) && canRead(request)) {
             long bytes = request instanceof PeerRequest.Replicate record
                     ? record.object().valueBytes()
                     : 0;

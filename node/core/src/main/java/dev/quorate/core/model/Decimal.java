@@ -1,9 +1,10 @@
 package dev.quorate.core.model;
 
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
-/** Numbers as clients read and write them in values: ASCII digits with an optional sign, within 64 bits. */
+/** Numbers as clients read and write them in values: ASCII digits with an optional sign, within 64 bits. Only a counter can be read with more. */
 public final class Decimal {
     private Decimal() {}
 
@@ -18,5 +19,14 @@ public final class Decimal {
 
     public static Bytes text(long number) {
         return Bytes.utf8(Long.toString(number));
+    }
+
+    public static Bytes text(BigInteger number) {
+        return fits(number) ? text(number.longValue()) : Bytes.utf8(number.toString());
+    }
+
+    /** Whether it is within 64 bits. */
+    public static boolean fits(BigInteger number) {
+        return number.bitLength() < Long.SIZE;
     }
 }

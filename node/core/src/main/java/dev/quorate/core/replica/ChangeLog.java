@@ -13,6 +13,7 @@ import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.ExpiryTable;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.CounterBase;
 import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
@@ -266,7 +267,7 @@ public final class ChangeLog {
         return local.keyspace().feedOf(record.key().bucketId());
     }
 
-    /** The first expiry of a value, an item, a share or a scheduled delete after the record's last change; or {@link DueTable#NEVER}. */
+    /** The first expiry of a value, an item, a share, a base or a scheduled delete after the record's last change; or {@link DueTable#NEVER}. */
     public static int nextExpiry(StoredRecord record) {
         int after = changedSeconds(record);
         int next = DueTable.NEVER;
@@ -278,7 +279,8 @@ public final class ChangeLog {
             for (int scheduled : counter.scheduled().keySet()) {
                 next = scheduled > after ? Math.min(next, scheduled) : next;
             }
-            return next;
+            CounterBase base = counter.base();
+            return base != null && base.expirySeconds() > after ? Math.min(next, base.expirySeconds()) : next;
         }
         for (Sibling sibling : record.object().siblings()) {
             next = sibling.expirySeconds() > after ? Math.min(next, sibling.expirySeconds()) : next;

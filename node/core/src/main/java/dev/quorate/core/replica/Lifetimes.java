@@ -68,7 +68,12 @@ public final class Lifetimes {
 
     /** The hybrid time of a sibling, in seconds since 2020. */
     public static int writtenSeconds(Sibling sibling) {
-        return secondsOf(HybridClock.millisOf(sibling.hybridTime()));
+        return secondsOfHybridTime(sibling.hybridTime());
+    }
+
+    /** Since 2020. */
+    public static int secondsOfHybridTime(long hybridTime) {
+        return secondsOf(HybridClock.millisOf(hybridTime));
     }
 
     /** Rounded up, so that no value expires early. */
@@ -125,7 +130,7 @@ public final class Lifetimes {
                         stored.dot(),
                         time,
                         Sibling.Content.VALUE,
-                        Decimal.text(counter.at(nowSeconds()).value()),
+                        Decimal.text(counter.at(nowSeconds()).exactValue()),
                         stored.expirySeconds());
         return VersionedObject.of(object.context(), List.of(readable));
     }
@@ -157,9 +162,9 @@ public final class Lifetimes {
                         && object.values().size() < object.siblingCount();
     }
 
-    /** When the last value expires; in a bucket of the type latest, not before the time of the write. */
+    /** When the last value expires; for a latest value or the base of a counter, not before the time of the write. */
     public int endSeconds(VersionedObject object) {
-        Sibling latest = object.latest();
+        Sibling latest = object.orderedByTime();
         return latest == null
                 ? object.endSeconds()
                 : versions.latest().endSeconds(object.endSeconds(), writtenSeconds(latest));

@@ -31,7 +31,7 @@ public record LoneNote(Dot dot, int seconds) {
         long seconds = Math.min(nowSeconds, written.context().latestSeconds());
         for (Sibling sibling : written.siblings()) {
             if (sibling.dot().actor().equals(first.actor()) && sibling.dot().compareTo(first) >= 0) {
-                seconds = Math.min(seconds, secondsOf(sibling));
+                seconds = Math.min(seconds, secondsOf(sibling.hybridTime()));
             }
         }
         return new LoneNote(first, (int) seconds);
@@ -47,7 +47,8 @@ public record LoneNote(Dot dot, int seconds) {
 
     /**
      * The record with only the writes that the node has made since; null if it has none. The other values may have been deleted and collected meanwhile, or
-     * may still live, so the result neither has nor supersedes them. A counter keeps the shares to which the node may have added since.
+     * may still live, so the result neither has nor supersedes them. A counter keeps the shares to which the node may have added since,
+     * and a base that it has written since.
      */
     public @Nullable StoredRecord writesIn(StoredRecord record) {
         VersionedObject object = record.object();
@@ -56,7 +57,7 @@ public record LoneNote(Dot dot, int seconds) {
         }
         CounterState counter = object.counter();
         if (counter != null) {
-            CounterState part = counter.withOnly(this::mayHaveGrown);
+            CounterState part = counter.withOnly(this::mayHaveGrown, base -> includes(base.dot(), base.hybridTime()));
             return part.equals(CounterState.EMPTY)
                     ? null
                     : new StoredRecord(
@@ -74,11 +75,15 @@ public record LoneNote(Dot dot, int seconds) {
     }
 
     private boolean includes(Sibling sibling) {
-        Actor writer = sibling.dot().actor();
+        return includes(sibling.dot(), sibling.hybridTime());
+    }
+
+    private boolean includes(Dot write, long hybridTime) {
+        Actor writer = write.actor();
         return writer.cluster() == dot.actor().cluster()
                 && writer.node() == dot.actor().node()
-                && sibling.dot().compareTo(dot) >= 0
-                && secondsOf(sibling) >= seconds;
+                && write.compareTo(dot) >= 0
+                && secondsOf(hybridTime) >= seconds;
     }
 
     /** A process adds only to the shares that it has opened (rules.md N2). Their names have a share group in place of the cluster. */
@@ -88,8 +93,8 @@ public record LoneNote(Dot dot, int seconds) {
                 && Long.compareUnsigned(writer.boot(), dot.actor().boot()) >= 0;
     }
 
-    private static long secondsOf(Sibling sibling) {
-        return Math.max(0, HybridClock.millisOf(sibling.hybridTime()) / 1000 - Sibling.EPOCH_SECONDS);
+    private static long secondsOf(long hybridTime) {
+        return Math.max(0, HybridClock.millisOf(hybridTime) / 1000 - Sibling.EPOCH_SECONDS);
     }
 
     LoneNote earlier(LoneNote other) {

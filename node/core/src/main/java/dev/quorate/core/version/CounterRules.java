@@ -9,16 +9,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Changes, merges and folds counters (rules.md N1 to N5, N8). It has no state. */
+/** Changes, merges and folds counters (rules.md N1 to N5, N8, N10, N11). It has no state. */
 public final class CounterRules {
     /** A counter with this many shares gets no further one until collection has folded some. */
     public static final int MAX_SHARES = 1024;
+
+    /** No coordinator takes the sum of the increments further from zero, so sixteen that know nothing of each other stay within 64 bits (rules.md N11). */
+    public static final long MAX_INCREMENTS_SUM = 1L << 58;
 
     /** An expired share is stored this much longer, so that a delete also removes it for nodes whose clocks are behind (rules.md N5). */
     private static final int GRACE_SECONDS = 5;
 
     /**
-     * One write to a counter. A put both deletes and adds.
+     * One write to the shares of a counter. Below the level of bases, a put both deletes and adds.
      *
      * @param dot newly minted; it names the share if the write opens one
      * @param epoch the packed version of the coordinator's ring
@@ -28,20 +31,62 @@ public final class CounterRules {
     public record CounterWrite(
             boolean deletes, OptionalLong amount, Dot dot, long epoch, int expirySeconds, boolean ensuresExpiry) {}
 
-    /** The state in a record, without expired shares. */
+    /** The state in a record, as a read sees it. */
     public static CounterState stateOf(@Nullable StoredRecord record, int nowSeconds) {
         CounterState state = record == null ? null : record.object().counter();
         return state == null ? CounterState.EMPTY : state.at(nowSeconds);
     }
 
+    private static CounterState keptOf(@Nullable StoredRecord record, int droppableSeconds) {
+        CounterState state = record == null ? null : record.object().counter();
+        return state == null ? CounterState.EMPTY : state.keptAt(droppableSeconds - GRACE_SECONDS);
+    }
+
+    /** Whether an increment moves the sum of the increments towards zero, or keeps it within {@link #MAX_INCREMENTS_SUM}. */
+    public boolean hasRoom(CounterState state, long amount) {
+        long sum = state.increments();
+        return amount == 0 || (amount > 0 ? sum <= MAX_INCREMENTS_SUM - amount : sum >= -MAX_INCREMENTS_SUM - amount);
+    }
+
     /**
-     * The record after a client's write. The caller checks the limits.
+     * The record after a put or a delete, which deletes the known increments and replaces the base (rules.md N10).
+     *
+     * @param base with a newly minted dot, and the time from {@link LatestRules#timeOfWrite}
+     * @param baseSeconds that time since 2020, so that a longest life outlasts every base that this one beats
+     */
+    public StoredRecord reset(
+            @Nullable StoredRecord held, Key key, CounterBase base, int baseSeconds, int droppableSeconds) {
+        CounterState next = delete(keptOf(held, droppableSeconds)).withBase(base);
+        return recordOf(held, key, next, ownAfter(held, base.dot()), baseSeconds);
+    }
+
+    /** A write of a base opens no share, so only the own interval shows to its retry that the record was held since. Later writes keep that interval. */
+    private StoredRecord.OwnInterval ownAfter(@Nullable StoredRecord held, Dot dot) {
+        StoredRecord.OwnInterval own = held == null ? null : held.own();
+        return own != null && own.boot() == dot.actor().boot() ? own : intervalFrom(dot);
+    }
+
+    private static StoredRecord.OwnInterval intervalFrom(Dot first) {
+        return new StoredRecord.OwnInterval(first.actor().boot(), first.sequence());
+    }
+
+    private static StoredRecord recordOf(
+            @Nullable StoredRecord held, Key key, CounterState state, StoredRecord.OwnInterval own, int seconds) {
+        return new StoredRecord(
+                key,
+                state.toObject(held == null ? seconds : Math.max(seconds, writtenSeconds(held.object()))),
+                own,
+                held == null ? List.of() : held.hints());
+    }
+
+    /**
+     * The record after a client's write to the shares. The caller checks the limits.
      *
      * @param droppableSeconds shares that expire later are kept; at most {@code nowSeconds}
      */
     public StoredRecord write(
             @Nullable StoredRecord held, Key key, CounterWrite write, int nowSeconds, int droppableSeconds) {
-        CounterState state = stateOf(held, droppableSeconds - GRACE_SECONDS);
+        CounterState state = keptOf(held, droppableSeconds);
         Dot name = write.dot();
         List<Tally.Share> open = openShares(state, held == null ? null : held.own(), name.actor());
         if (write.deletes()) {
@@ -56,12 +101,9 @@ public final class CounterRules {
             Tally.Share before = shareFor(expiry, open, state.deleted());
             state = add(state, before == null ? new Tally.Share(name, 0, 0, 0, expiry) : before, write, expiry);
         }
-        Dot own = open.isEmpty() ? name : open.get(0).name();
-        return new StoredRecord(
-                key,
-                state.toObject(held == null ? nowSeconds : Math.max(nowSeconds, writtenSeconds(held.object()))),
-                new StoredRecord.OwnInterval(own.actor().boot(), own.sequence()),
-                held == null ? List.of() : held.hints());
+        Dot oldest = open.isEmpty() ? name : open.get(0).name();
+        return recordOf(
+                held, key, state, state.base() == null ? intervalFrom(oldest) : ownAfter(held, name), nowSeconds);
     }
 
     /** Of the shares that can be reused, it takes the one that expires last, and leaves the others for shorter lives. Null if a share must be opened. */
@@ -139,16 +181,21 @@ public final class CounterRules {
         return deleted.with(reused.withExpiry(expirySeconds));
     }
 
-    /** Schedules a delete of the increments that have no expiry. Adding them again with one would count them twice if two nodes did it (rules.md N8). */
+    /**
+     * Schedules a delete of the increments that have no expiry, and gives the base one. Adding them again with an expiry would count them twice if two
+     * nodes did it (rules.md N8).
+     */
     private CounterState expire(CounterState state, CounterWrite write) {
         SortedMap<Integer, Tally> delete = new TreeMap<>();
         delete.put(write.expirySeconds(), state.added().without(Tally.Share::expires));
-        return state.scheduling(delete);
+        CounterBase base = state.base();
+        return state.scheduling(delete)
+                .withBase(base == null || base.expires() ? base : base.withExpiry(write.expirySeconds()));
     }
 
     /** Marks the known increments as deleted, so that two concurrent deletes remove them once (rules.md N3). */
     private CounterState delete(CounterState state) {
-        return new CounterState(state.added(), state.added());
+        return new CounterState(state.added(), state.added()).withBase(state.base());
     }
 
     /** Whether the record contains this process's write with that dot, because it was held without interruption since. */
@@ -166,7 +213,7 @@ public final class CounterRules {
      */
     public StoredRecord toStore(@Nullable StoredRecord held, StoredRecord merged, int node, int nowSeconds) {
         CounterState state = Objects.requireNonNull(merged.object().counter());
-        CounterState living = state.at(nowSeconds - GRACE_SECONDS);
+        CounterState living = state.keptAt(nowSeconds - GRACE_SECONDS);
         CounterState before = held == null ? null : held.object().counter();
         StoredRecord.OwnInterval own = merged.own();
         boolean returned = own != null && before != null && hasReturned(living.added(), before.added(), node, own);
@@ -199,7 +246,8 @@ public final class CounterRules {
         CounterState merged = left.with(
                         left.added().union(right.added()).withoutFolded(),
                         left.deleted().union(right.deleted()).withoutFolded())
-                .scheduling(right.scheduled());
+                .scheduling(right.scheduled())
+                .withBase(CounterBase.winner(left.base(), right.base()));
         int seconds = Math.max(writtenSeconds(a), writtenSeconds(b));
         if (seconds == writtenSeconds(a) && merged.equals(left)) {
             return a;
@@ -226,7 +274,7 @@ public final class CounterRules {
         return Math.min(wanted, floor);
     }
 
-    /** The part of a counter on which all members must agree before they fold. Increments above the cut do not change it (rules.md N4). */
+    /** The part of a counter on which all members must agree before they fold. Increments above the cut and the base do not change it (rules.md N4). */
     public CounterState below(CounterState state, Tally.Cut cut) {
         SortedMap<Integer, Tally> scheduled = new TreeMap<>(state.scheduled());
         scheduled.replaceAll((seconds, increments) -> increments.below(cut));

@@ -3,7 +3,7 @@ package dev.quorate.core.version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the writes in a bucket of the type latest. The higher time wins, then the higher dot, and a write gets a time above all that it knows of, so
+ * Orders the writes in a bucket of the type latest, and dates the bases of counters. The higher time wins, then the higher dot, and a write gets a time above all that it knows of, so
  * that a slow clock cannot make it lose (rules.md T1, T2 and T4). It has no state.
  */
 public final class LatestRules {
@@ -23,7 +23,7 @@ public final class LatestRules {
 
     /** The time of a write. It is computed for the key, because the hybrid clock ignores times that are far ahead (rules.md T2). */
     public long timeOfWrite(@Nullable StoredRecord held, CausalContext seen, long hybridNow) {
-        Sibling present = held == null ? null : held.object().latest();
+        Sibling present = held == null ? null : held.object().orderedByTime();
         return Math.max(hybridNow, 1 + Math.max(seen.highest(CLOCK), present == null ? 0 : present.hybridTime()));
     }
 

@@ -114,7 +114,7 @@ final class ObjectCodec {
             }
             previousEntry = entry;
             previousSequence = sequence;
-            reader.fixed64();
+            long hybridTime = reader.fixed64();
             int flags = reader.unsignedByte();
             int expirySeconds = checkFlagged(reader, flags);
             Sibling.Content kind = KINDS[flags & KIND];
@@ -126,6 +126,9 @@ final class ObjectCodec {
                 counter = CounterState.decode(reader.partFrom(valueAt));
                 if (counter.endSeconds() != expirySeconds) {
                     throw reader.malformed("a counter whose expiry is not that of its shares");
+                }
+                if (counter.base() != null && counter.hybridTime() != hybridTime) {
+                    throw reader.malformed("a counter whose time is not that of its base");
                 }
             }
         }

@@ -7,7 +7,7 @@ import dev.quorate.core.model.Check;
  * One of the concurrent writes of a key. A deletion is a sibling too: only its dot tells a replica that missed it which
  * values were deleted.
  *
- * @param hybridTime the coordinator's hybrid clock at the write, unsigned; it orders writes only if {@code latestWins}
+ * @param hybridTime the coordinator's hybrid clock at the write, unsigned; it orders writes only if {@code latestWins}, and in a counter
  * @param expirySeconds since 2020; from then on the value is not shown. {@link #NO_EXPIRY} for none. A touch raises it, so copies of one write may differ in it
  * @param latestWins whether a merge keeps only the sibling with the highest time, as in a bucket of the type latest
  * @param earlyMillis 0 to 999: a linearizable value ends so long before {@code expirySeconds}. Collection and reminders go by the whole second

@@ -185,11 +185,7 @@ public record Tally(List<Share> shares, List<Sum> sums) {
     void writeTo(ByteWriter out) {
         out.varint(shares.size());
         for (Share share : shares) {
-            Actor actor = share.name().actor();
-            out.varint(actor.cluster());
-            out.varint(actor.node());
-            out.varint(actor.boot());
-            out.varint(share.name().sequence());
+            writeDot(out, share.name());
             out.varint(share.count());
             out.varint(zigzag(share.total()));
             out.varint(share.epoch());
@@ -202,6 +198,13 @@ public record Tally(List<Share> shares, List<Sum> sums) {
             out.varint(sum.count());
             out.varint(zigzag(sum.total()));
         }
+    }
+
+    static void writeDot(ByteWriter out, Dot dot) {
+        out.varint(dot.actor().cluster());
+        out.varint(dot.actor().node());
+        out.varint(dot.actor().boot());
+        out.varint(dot.sequence());
     }
 
     static Tally read(StrictReader reader) {
@@ -220,17 +223,25 @@ public record Tally(List<Share> shares, List<Sum> sums) {
         return all;
     }
 
-    private static Share readShare(StrictReader reader) {
+    static Dot readDot(StrictReader reader) {
         Actor actor = new Actor(
                 (int) reader.varintBetween(0, Integer.MAX_VALUE, "cluster number"),
                 (int) reader.varintBetween(1, Integer.MAX_VALUE, "node number"),
                 reader.varint());
-        Dot name = new Dot(actor, reader.varintBetween(1, Long.MAX_VALUE, "sequence"));
+        return new Dot(actor, reader.varintBetween(1, Long.MAX_VALUE, "sequence"));
+    }
+
+    static int readExpiry(StrictReader reader) {
+        int expiry = (int) reader.varintBetween(0, Sibling.NO_EXPIRY - 1, "expiry");
+        return expiry == 0 ? Sibling.NO_EXPIRY : expiry;
+    }
+
+    private static Share readShare(StrictReader reader) {
+        Dot name = readDot(reader);
         long count = reader.varintBetween(1, Long.MAX_VALUE, "count");
         long total = signed(reader.varint());
         long epoch = reader.varintBetween(1, Long.MAX_VALUE, "epoch");
-        int expiry = (int) reader.varintBetween(0, Sibling.NO_EXPIRY - 1, "expiry");
-        return new Share(name, count, total, epoch, expiry == 0 ? Sibling.NO_EXPIRY : expiry);
+        return new Share(name, count, total, epoch, readExpiry(reader));
     }
 
     private static Sum readSum(StrictReader reader) {
@@ -241,11 +252,11 @@ public record Tally(List<Share> shares, List<Sum> sums) {
                 signed(reader.varint()));
     }
 
-    private static long zigzag(long number) {
+    static long zigzag(long number) {
         return (number << 1) ^ (number >> 63);
     }
 
-    private static long signed(long zigzag) {
+    static long signed(long zigzag) {
         return (zigzag >>> 1) ^ -(zigzag & 1);
     }
 }

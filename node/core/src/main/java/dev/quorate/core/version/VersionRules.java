@@ -224,7 +224,7 @@ public final class VersionRules {
     public CausalContext readContext(VersionedObject object) {
         CausalContext context = RepetitionMarks.latest(object.context(), 0);
         CausalContext kept = context.entryCount() > CONTEXT_ENTRIES_KEPT ? prune(context, object.dots()) : context;
-        Sibling only = object.latest();
+        Sibling only = object.orderedByTime();
         return only == null ? kept : LatestRules.withTime(kept, only);
     }
 

@@ -92,6 +92,12 @@ public final class VersionedObject {
         return siblings.length == 1 && siblings[0].latestWins() ? siblings[0] : null;
     }
 
+    /** The only sibling, if its time decides merges: that of a latest value, or of a counter that has a base. Otherwise null. */
+    public @Nullable Sibling orderedByTime() {
+        CounterState state = counter();
+        return state != null && state.base() != null ? siblingArray()[0] : latest();
+    }
+
     public CausalContext context() {
         return parts().context;
     }

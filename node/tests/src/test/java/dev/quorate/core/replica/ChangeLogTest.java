@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.version.Actor;
+import dev.quorate.core.version.CounterBase;
 import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
@@ -24,9 +25,23 @@ class ChangeLogTest {
         CounterState counter = new CounterState(
                 new Tally(List.of(LASTING, share(2, 900)), List.of()),
                 Tally.EMPTY,
-                new TreeMap<>(Map.of(600, new Tally(List.of(LASTING), List.of()))));
+                new TreeMap<>(Map.of(600, new Tally(List.of(LASTING), List.of()))),
+                null);
         StoredRecord record = new StoredRecord(new Key(1, Bytes.utf8("k")), counter.toObject(500), null);
         assertThat(counter.at(600).value()).isLessThan(counter.at(599).value());
+
+        assertThat(ChangeLog.nextExpiry(record.changedAt(500))).isEqualTo(600);
+        assertThat(ChangeLog.nextExpiry(record.changedAt(600))).isEqualTo(900);
+    }
+
+    @Test
+    void aCounterIsLoggedWhenItsBaseExpires() {
+        CounterState counter = new CounterState(
+                new Tally(List.of(share(2, 900)), List.of()),
+                Tally.EMPTY,
+                new TreeMap<>(),
+                new CounterBase(1, LASTING.name(), 40, 600));
+        StoredRecord record = new StoredRecord(new Key(1, Bytes.utf8("k")), counter.toObject(500), null);
 
         assertThat(ChangeLog.nextExpiry(record.changedAt(500))).isEqualTo(600);
         assertThat(ChangeLog.nextExpiry(record.changedAt(600))).isEqualTo(900);

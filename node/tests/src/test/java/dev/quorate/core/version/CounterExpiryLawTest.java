@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Seeds;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
-import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.Key;
+import dev.quorate.core.version.CounterReplicas.Known;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
@@ -25,7 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * by itself. An increment adds a bit of its own, so a value names the increments that count.
  */
 class CounterExpiryLawTest {
-    private static final Key KEY = new Key(2, Bytes.utf8("k"));
     private static final int NEVER = Sibling.NO_EXPIRY;
     private static final int DAY = 86_400;
 
@@ -34,67 +29,6 @@ class CounterExpiryLawTest {
         A_SHARE_IS_REUSED_FOR_A_SHORTER_LIFE,
         THE_DELETED_COPY_KEEPS_ITS_EXPIRY,
         LASTING_INCREMENTS_ARE_ADDED_AGAIN
-    }
-
-    /** A record, and the model: for each increment that it knows, the second from which that does not count. */
-    private record Known(StoredRecord record, Map<Long, Integer> ends) {}
-
-    private static final class Replicas {
-        private final CounterRules rules = new CounterRules();
-        private final Known[] known = new Known[3];
-        private final int[] boots = new int[3];
-        private long sequence;
-        // The bits of the increments that were made without an expiry.
-        private long lasting;
-        int now = 1000;
-
-        /** @param amount 0 only deletes */
-        void write(int at, boolean deletes, long amount, int expiry, boolean ensures) {
-            Map<Long, Integer> ends = new HashMap<>(known[at] == null ? Map.of() : known[at].ends);
-            // The earliest time that any node has scheduled for an increment counts.
-            boolean schedules = ensures && ends.containsValue(NEVER);
-            ends.replaceAll(
-                    (bit, end) -> deletes ? 0 : schedules && (lasting & bit) != 0 ? Math.min(end, expiry) : end);
-            int last = ends.values().stream().reduce(0, Math::max);
-            ends.put(amount, amount == 0 ? 0 : last > now ? last : expiry);
-            lasting |= ends.get(amount) == NEVER ? amount : 0;
-            Dot dot = new Dot(new Actor(1, at + 1, boots[at]), ++sequence);
-            OptionalLong added = amount == 0 ? OptionalLong.empty() : OptionalLong.of(amount);
-            var write = new CounterRules.CounterWrite(deletes, added, dot, 1, expiry, ensures);
-            known[at] = new Known(rules.write(record(at), KEY, write, now, now), ends);
-        }
-
-        void merge(int at, Known other) {
-            StoredRecord held = record(at);
-            VersionedObject sent = VersionedObject.decode(other.record.object().encoded());
-            StoredRecord merged = held == null
-                    ? new StoredRecord(KEY, sent, null)
-                    : new StoredRecord(KEY, rules.merge(held.object(), sent), held.own());
-            Map<Long, Integer> ends = new HashMap<>(other.ends);
-            if (held != null) {
-                known[at].ends.forEach((bit, end) -> ends.merge(bit, end, Math::min));
-            }
-            known[at] = new Known(rules.toStore(held, merged, at + 1, now), ends);
-        }
-
-        void spread(int from) {
-            IntStream.range(0, 3).forEach(at -> merge(at, known[from]));
-        }
-
-        StoredRecord record(int at) {
-            return known[at] == null ? null : known[at].record;
-        }
-
-        CounterState state(int at) {
-            return CounterRules.stateOf(record(at), now);
-        }
-
-        boolean agreesWithModel(int at) {
-            Map<Long, Integer> living = new HashMap<>(known[at].ends);
-            living.values().removeIf(end -> end <= now);
-            return state(at).value() == living.keySet().stream().reduce(0L, Long::sum)
-                    && state(at).endSeconds() == living.values().stream().reduce(CounterState.ENDED, Math::max);
-        }
     }
 
     @Test
@@ -113,7 +47,7 @@ class CounterExpiryLawTest {
     /** -1 if all steps are right. */
     private static int firstWrongStep(long seed) {
         Random random = new Random(seed);
-        Replicas replicas = new Replicas();
+        CounterReplicas replicas = new CounterReplicas();
         List<Known> earlier = new ArrayList<>();
         for (int step = 0; step < 60; step++) {
             int at = random.nextInt(3);
@@ -149,7 +83,7 @@ class CounterExpiryLawTest {
 
     /** Once a minute a node sets the counter to 1, while another one increments it. */
     private static int sharesAfterResets(IntUnaryOperator ttl) {
-        Replicas replicas = new Replicas();
+        CounterReplicas replicas = new CounterReplicas();
         for (int minute = 0; minute < 2 * CounterRules.MAX_SHARES; minute++) {
             replicas.now += 60;
             int expiry = replicas.now + ttl.applyAsInt(minute);
@@ -164,7 +98,7 @@ class CounterExpiryLawTest {
 
     @Test
     void aShareThatReturnsAfterTheClockWasSetBackIsNotContinued() {
-        Replicas replicas = new Replicas();
+        CounterReplicas replicas = new CounterReplicas();
         replicas.write(0, false, 1, 1100, false);
         Known older = replicas.known[0];
         replicas.write(0, false, 2, 1100, false);
@@ -183,11 +117,11 @@ class CounterExpiryLawTest {
 
     @Test
     void aDeleteLeavesNothingScheduled() {
-        Replicas replicas = new Replicas();
+        CounterReplicas replicas = new CounterReplicas();
         replicas.write(0, false, 1, NEVER, false);
         replicas.write(0, false, 2, 1100, true);
         Known scheduled = replicas.known[0];
-        assertThat(scheduled.record.object().siblings().get(0).value().hex())
+        assertThat(scheduled.record().object().siblings().get(0).value().hex())
                 .as("the second, and a tally of the first share")
                 .endsWith("0000" + "cc08" + "01" + "0101000101020100" + "00");
 

@@ -62,8 +62,8 @@ class MergingLawTest {
             VersionedObject folded = rules.counters()
                     .fold(new StoredRecord(KEY, all, null), new Tally.Cut(random.nextInt(2), 1 + random.nextInt(30)))
                     .object();
-            assertThat(VersionedObject.decode(folded.encoded()).counter().value())
-                    .isEqualTo(all.counter().value());
+            assertThat(VersionedObject.decode(folded.encoded()).counter().exactValue())
+                    .isEqualTo(all.counter().exactValue());
             assertThat(folded.endSeconds()).isEqualTo(all.endSeconds());
             assertThat(states)
                     .allSatisfy(
@@ -109,6 +109,25 @@ class MergingLawTest {
                 .isEqualTo("0101020304050b0700" + "0101060812" + "0000");
     }
 
+    @Test
+    void aBaseHasTheDocumentedBytes() {
+        Dot dot = new Dot(new Actor(1, 2, 3), 4);
+        assertThat(hexOf(new CounterBase(5, dot, -6, Sibling.NO_EXPIRY)))
+                .isEqualTo("00000000" + "00" + "0000000000000005" + "01020304" + "00" + "0b");
+        assertThat(hexOf(CounterBase.empty(5, dot)))
+                .isEqualTo("00000000" + "00" + "0000000000000005" + "01020304" + "01");
+    }
+
+    private static String hexOf(CounterBase base) {
+        return CounterState.EMPTY
+                .withBase(base)
+                .toObject(0)
+                .siblings()
+                .get(0)
+                .value()
+                .hex();
+    }
+
     List<VersionedObject> states(BucketType type, Random random) {
         StoredRecord[] replicas = new StoredRecord[3];
         int[] boots = new int[3];
@@ -128,6 +147,12 @@ class MergingLawTest {
         boolean removes = random.nextInt(4) == 0;
         int expiry = removes || random.nextBoolean() ? Sibling.NO_EXPIRY : 2 * NOW + random.nextInt(3);
         int now = NOW + random.nextInt(5);
+        if (type == BucketType.COUNTER && random.nextInt(4) == 0) {
+            long time = rules.latest().timeOfWrite(held, CausalContext.EMPTY, random.nextInt(8));
+            CounterBase base =
+                    removes ? CounterBase.empty(time, dot) : new CounterBase(time, dot, random.nextLong(), expiry);
+            return rules.counters().reset(held, KEY, base, now, now);
+        }
         if (type == BucketType.COUNTER) {
             OptionalLong amount = removes ? OptionalLong.empty() : OptionalLong.of(random.nextLong());
             boolean ensures = expiry != Sibling.NO_EXPIRY && random.nextBoolean();

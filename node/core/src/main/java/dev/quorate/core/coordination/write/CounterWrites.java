@@ -5,25 +5,30 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.WriteCommand;
+import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.CounterBase;
 import dev.quorate.core.version.CounterRules;
 import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.ExpiryTimes;
+import dev.quorate.core.version.LatestRules;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
+import java.math.BigInteger;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes in buckets of the type counter. A counter is a sum of shares, and a coordinator adds only to its own, so
- * concurrent increments add up. A delete cancels the increments that it has seen, and a put is a delete and an
- * increment in one write. Confined to the event loop.
+ * Writes in buckets of the type counter. A counter is a base plus a sum of shares, and a coordinator adds only to its
+ * own, so concurrent increments add up. A put or a delete cancels the increments that it has seen, and replaces the
+ * base. Confined to the event loop.
  */
 final class CounterWrites implements WriteSemantics {
     private final LocalReplica local;
@@ -45,22 +50,26 @@ final class CounterWrites implements WriteSemantics {
                 metrics.counter("counters_retries_unknown_total", "Retries in counters whose first attempt is unknown");
     }
 
-    /** A counter's dot never changes, so its context cannot tell. The record must have been here since that write. */
+    /**
+     * A counter's dot never changes, so its context cannot tell. The record must have been here since that write. The
+     * answer to a retry has the present value, so that must fit too.
+     */
     @Override
     public boolean stillHolds(StoredRecord held, Dot dot) {
-        return versions.counters().stillHolds(held, dot);
+        return versions.counters().stillHolds(held, dot)
+                && Decimal.fits(CounterRules.stateOf(held, local.nowSeconds()).exactValue());
     }
 
-    /** An increment or a put would count twice if its first attempt was applied (rules.md N2). */
+    /** If the first attempt was applied, an increment would count twice, and a put or a delete would remove the writes that followed it (rules.md N2). */
     @Override
     public @Nullable Failure refusesUnknownRetry(WriteCommand command) {
-        if (command.isDelete()) {
+        if (command.isDelete() && !allowsBases()) {
             return null;
         }
         unknownRetries.increment();
         return Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
                 .with("node", local.node().self())
-                .with("cause", "this node does not know the first attempt, and a second one could count twice");
+                .with("cause", "this node does not know the first attempt, and a second one could take effect twice");
     }
 
     /** A put or a delete cancels the increments so far. */
@@ -79,24 +88,79 @@ final class CounterWrites implements WriteSemantics {
                     Failure.of(Failure.Kind.NODE_STARTING).with("cause", "it may not have the present ring yet"));
             return;
         }
-        int nowSeconds = local.nowSeconds();
-        CounterState before = CounterRules.stateOf(held, nowSeconds);
-        OptionalLong amount;
+        CounterState before = CounterRules.stateOf(held, local.nowSeconds());
+        // A base can arrive before the ring that allows it, and a share would not replace it.
+        boolean hasBases = allowsBases() || before.base() != null;
         if (command.mutation() instanceof Mutation.Increment increment) {
-            long value = before.value();
-            long by = increment.amount();
-            if (by > 0 ? value > Long.MAX_VALUE - by : value < Long.MIN_VALUE - by) {
-                outcome.refused(Failure.of(Failure.Kind.REQUEST_INVALID)
-                        .with("field", "amount")
-                        .with(
-                                "cause",
-                                "adding " + by + " to " + value + " would overflow 64 bits. Nothing was written"));
-                return;
+            Failure tooLarge = objectionTo(increment.amount(), before, hasBases);
+            if (tooLarge != null) {
+                outcome.refused(tooLarge);
+            } else {
+                writeShares(command, held, before, OptionalLong.of(increment.amount()), expirySeconds, outcome);
             }
-            amount = OptionalLong.of(by);
+        } else if (hasBases) {
+            writeBase(command, held, seen, expirySeconds, outcome);
         } else {
-            amount = command.isDelete() ? OptionalLong.empty() : Decimal.parse(command.value());
+            OptionalLong number = command.isDelete() ? OptionalLong.empty() : Decimal.parse(command.value());
+            writeShares(command, held, before, number, expirySeconds, outcome);
         }
+    }
+
+    private boolean allowsBases() {
+        return local.node().ring().state().allows(Feature.COUNTER_BASES);
+    }
+
+    /** Null if the increment fits (rules.md N11). Without bases, a put would make no room. */
+    private @Nullable Failure objectionTo(long amount, CounterState before, boolean hasBases) {
+        BigInteger value = before.exactValue();
+        if (!Decimal.fits(value.add(BigInteger.valueOf(amount)))) {
+            return invalidAmount("adding " + amount + " to " + value + " would overflow 64 bits. Nothing was written");
+        }
+        if (hasBases && !versions.counters().hasRoom(before, amount)) {
+            return invalidAmount(
+                    "the increments of the counter add up to " + before.increments() + ", and adding " + amount
+                            + " would take them further than " + CounterRules.MAX_INCREMENTS_SUM
+                            + " (2^58) from zero. Nothing was written. A put of the present value, " + value
+                            + ", makes room again, and a put can set any number of 64 bits");
+        }
+        return null;
+    }
+
+    private static Failure invalidAmount(String cause) {
+        return Failure.of(Failure.Kind.REQUEST_INVALID).with("field", "amount").with("cause", cause);
+    }
+
+    /** {@code held} includes what the owners had, so the base beats every one that they had acknowledged (rules.md N10). */
+    private void writeBase(
+            WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome) {
+        long time =
+                versions.latest().timeOfWrite(held, seen, local.hybridClock().next());
+        Dot dot = mint.mint();
+        CounterBase base = command.isDelete()
+                ? CounterBase.empty(time, dot)
+                : new CounterBase(time, dot, Decimal.parse(command.value()).orElseThrow(), expirySeconds);
+        StoredRecord record = versions.counters()
+                .reset(
+                        held,
+                        command.key(),
+                        base,
+                        Lifetimes.secondsOfHybridTime(time),
+                        local.lifetimes().droppableSeconds(held));
+        outcome.built(
+                record,
+                dot,
+                LatestRules.withTime(
+                        CausalContext.EMPTY, record.object().siblings().get(0)));
+    }
+
+    private void writeShares(
+            WriteCommand command,
+            @Nullable StoredRecord held,
+            CounterState before,
+            OptionalLong amount,
+            int expirySeconds,
+            Outcome outcome) {
+        int nowSeconds = local.nowSeconds();
         Dot dot = mint.mint();
         CounterRules.CounterWrite write = new CounterRules.CounterWrite(
                 command.mutation() == null,
