@@ -29,7 +29,10 @@ class MergingSimulationTest {
             assertThat(List.of(
                             "counters_folded_total",
                             "counters_retries_unknown_total",
+                            "sim_counter_beyond_64_bits_total",
                             "sim_counter_ensured_expiries_total",
+                            "sim_counter_large_increments_total",
+                            "sim_counter_racing_puts_total",
                             "sim_counter_retries_total",
                             "sim_counter_scans_total",
                             "sim_latest_retries_total",
@@ -58,7 +61,11 @@ class MergingSimulationTest {
         "T2_THE_OWN_CLOCK_DECIDES, I30",
         "N3_A_DELETE_SUBTRACTS, I31",
         "N4_A_MERGE_KEEPS_FOLDED_SHARES, I31",
-        "N4_NOTHING_IS_FOLDED, I31"
+        "N4_NOTHING_IS_FOLDED, I31",
+        "N10_A_PUT_IS_A_SHARE, I31",
+        "N10_A_FOLD_DROPS_THE_BASE, I31",
+        "N11_NO_ROOM_IS_LEFT, I31",
+        "N11_THE_BASE_IS_ADDED_IN_64_BITS, I31"
     })
     @WithMistakes
     void aPlantedMistakeIsCaught(MergingMistake mistake, String invariant) {

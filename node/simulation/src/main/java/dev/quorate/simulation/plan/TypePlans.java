@@ -3,6 +3,7 @@ package dev.quorate.simulation.plan;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.simulation.workload.CounterRaceWorkload;
 import dev.quorate.simulation.workload.MergingWorkload;
 import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.world.ClusterSpec;
@@ -32,7 +33,9 @@ public final class TypePlans {
 
     public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "types", 0);
-        return withMergingClients(base(seed, mostLoops, random), random);
+        Plan plan = withMergingClients(base(seed, mostLoops, random), random);
+        return plan.plus(new CounterRaceWorkload(
+                Moment.scatter(random, 8, plan.first().setup().chaosNanos())));
     }
 
     /** Adds clients of the types latest, counter and set, and what their clusters need. */

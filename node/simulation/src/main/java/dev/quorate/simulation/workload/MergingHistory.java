@@ -1,6 +1,7 @@
 package dev.quorate.simulation.workload;
 
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.check.SnapshotTimes;
 import dev.quorate.simulation.world.SimCluster;
 import java.util.ArrayList;
@@ -148,8 +149,12 @@ final class MergingHistory {
         if (type == BucketType.LATEST) {
             return !shown.isEmpty() || mayBeAbsent(read) ? Optional.empty() : Optional.of("the value is missing");
         }
+        List<NotedWrite> bases = bases(read);
+        if (bases.stream().anyMatch(read::sees) && bases.stream().noneMatch(base -> mayBeLatest(read, base, shown))) {
+            return Optional.of("the latest put is missing in " + shown);
+        }
         return writes.stream()
-                .filter(write -> mustShow(read, write) && !shown.contains(write.adds))
+                .filter(write -> !bases.contains(write) && mustShow(read, write) && !shown.contains(write.adds))
                 .findFirst()
                 .map(write -> write.adds + " is missing in " + shown);
     }
@@ -163,6 +168,17 @@ final class MergingHistory {
                         .anyMatch(write -> write.adds != null && !write.adds.equals(ABSENT) && mayShow(read, write))
                 ? Optional.empty()
                 : Optional.of("the key is listed, but has ended");
+    }
+
+    /** The puts and deletes of a counter, if they may have written its base. They then compete like latest values (rules.md N10). */
+    private List<NotedWrite> bases(NotedRead read) {
+        return type == BucketType.COUNTER && read.cluster.ring().latest().allows(Feature.COUNTER_BASES)
+                ? writes.stream().filter(write -> write.removes.test(ABSENT)).toList()
+                : List.of();
+    }
+
+    private boolean mayBeLatest(NotedRead read, NotedWrite base, List<String> shown) {
+        return (base.adds == null || shown.contains(base.adds) || mayHaveExpired(read, base)) && !isRemoved(read, base);
     }
 
     private boolean mayBeAbsent(NotedRead read) {
@@ -181,9 +197,8 @@ final class MergingHistory {
     }
 
     private boolean isRemoved(NotedRead read, NotedWrite write) {
-        String element = write.adds;
-        return element != null
-                && write.strict
+        String element = write.adds == null ? ABSENT : write.adds;
+        return write.strict
                 && writes.stream()
                         .anyMatch(later -> later.overwrote
                                 && later.cluster == write.cluster
