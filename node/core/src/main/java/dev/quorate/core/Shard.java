@@ -528,7 +528,9 @@ public final class Shard {
         if (request instanceof PeerRequest.TakeStep take) {
             return take.step() instanceof TransactionStep.Lock lock && lock.reads();
         }
-        boolean writes = request instanceof PeerRequest.Replicate || request instanceof PeerRequest.ForwardWrite;
+        boolean writes = request instanceof PeerRequest.Replicate
+                || request instanceof PeerRequest.Offer
+                || request instanceof PeerRequest.ForwardWrite;
         return request instanceof PeerRequest.ScanPage || request instanceof PeerRequest.Keyed && !writes;
     }
 

@@ -301,7 +301,8 @@ public final class Coordinator {
             node.timers()
                     .after(
                             Duration.ofMillis(waitMillis),
-                            () -> routeWhenOwnersAnswer(command, hash, node.timeUntil(deadlineNanos), answer));
+                            () -> routeWhenOwnersAnswer(
+                                    command.agedBy(waitMillis), hash, node.timeUntil(deadlineNanos), answer));
         }
     }
 
@@ -322,7 +323,11 @@ public final class Coordinator {
         if (unmet == null) {
             route(command, hash, timeout, answer);
         } else {
-            quietOwners.await(unmet, timeout, left -> route(command, hash, left, answer), answer);
+            quietOwners.await(
+                    unmet,
+                    timeout,
+                    left -> route(command.agedBy(timeout.minus(left).toMillis()), hash, left, answer),
+                    answer);
         }
     }
 
@@ -392,6 +397,10 @@ public final class Coordinator {
             return;
         }
         writes.write(command, hash, timeout, result -> {
+            if (hasLostKey(result, key, hash)) {
+                route(command, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
+                return;
+            }
             if (owners.size() == 1 || !onlyThisOwnerCannot(result, owners, key)) {
                 answer.accept(result);
                 return;
@@ -406,6 +415,13 @@ public final class Coordinator {
                     left,
                     there -> answer.accept(noOwnerCan(there) ? result : there));
         });
+    }
+
+    /** Whether nothing was written because the key's slot has moved away during the write. */
+    private boolean hasLostKey(Result<WriteAnswer> result, Key key, KeyHash hash) {
+        return result instanceof Result.Failed<WriteAnswer> failed
+                && failed.failure().kind() == Failure.Kind.OVERLOADED
+                && !ownership.owners(key, hash).contains(node.self());
     }
 
     /** False if this owner may lack the record that decides the condition, or if its acknowledgement would not count yet. */
@@ -445,13 +461,15 @@ public final class Coordinator {
      * Every forwarded write has a request id, so that the owner applies it once even if the request arrives repeatedly.
      */
     private WriteCommand identified(WriteCommand command) {
-        if (!command.requestId().isEmpty()) {
+        // With a new id, the owners would deny that they have stored an earlier attempt.
+        if (!command.requestId().isEmpty()
+                || command.attempt() > 1 && node.ring().state().allows(Feature.OFFERS)) {
             return command;
         }
         return command.withRequestId(Bytes.utf8(forwardedIdPrefix + ++forwardedIds));
     }
 
-    /** {@code answer} is called at most once, and not at all if the outcome is unknown. */
+    /** {@code answer} gets at most one last answer, and none if the outcome is unknown. */
     public void onPeerRequest(NodeId from, PeerRequest.Keyed request, Duration timeout, Consumer<PeerReply> answer) {
         KeyHash hash = hashIfKnown(request.key());
         if (hash != null
@@ -488,6 +506,8 @@ public final class Coordinator {
     private boolean needsLaterRing(PeerRequest.Keyed request, KeyHash hash) {
         return request.rowEpoch() > ownership.rowEpoch(hash)
                 || (request instanceof PeerRequest.Replicate sent && sent.asOf() > node.asOf()
+                                || request instanceof PeerRequest.Offer offer
+                                        && offer.write().asOf() > node.asOf()
                                 || request instanceof PeerRequest.Vote vote && vote.asOf() > node.asOf())
                         && node.ring().state().version().isFirst();
     }
@@ -500,6 +520,10 @@ public final class Coordinator {
             answer.accept(PeerReply.Refused.NOT_READY);
         } else if (request instanceof PeerRequest.Replicate replicate) {
             replicaSide.replicate(replicate, hash, answer);
+        } else if (request instanceof PeerRequest.Offer offer) {
+            replicaSide.offer(offer, hash, answer);
+        } else if (request instanceof PeerRequest.FindCall question) {
+            writes.findCall(question, hash, answer);
         } else if (request instanceof PeerRequest.Read read) {
             replicaSide.read(read, hash, answer);
         } else if (request instanceof PeerRequest.QueryPage page) {

@@ -58,7 +58,7 @@ public final class PeerCalls {
         public void failed(CallFailure failure) {}
     };
 
-    /** Is called exactly once with the outcome of a call. */
+    /** Is called exactly once with the outcome of a call, and before that with any answer that is not {@linkplain PeerReply#isLast the last}. */
     public interface Waiter {
         void answered(PeerReply reply);
 
@@ -400,9 +400,13 @@ public final class PeerCalls {
             health.heard(health.peer(peer));
             return;
         }
-        pending.remove(call);
-        call.timeout.cancel();
-        health.answered(call.known, operationId, reply);
+        if (reply.isLast()) {
+            pending.remove(call);
+            call.timeout.cancel();
+            health.answered(call.known, operationId, reply);
+        } else {
+            health.heard(call.known);
+        }
         lastAnswerNanos = call.known.heardAtNanos();
         call.waiter.answered(reply);
     }

@@ -208,6 +208,7 @@ final class PeerHealth {
     void awaited(Health peer, long operationId, PeerRequest request) {
         boolean reads = request instanceof PeerRequest.Read || request instanceof PeerRequest.QueryPage;
         boolean writes = request instanceof PeerRequest.Replicate sent && sent.cause() == PeerRequest.Cause.CLIENT
+                || request instanceof PeerRequest.Offer
                 || request instanceof PeerRequest.Vote vote && vote.object() != null;
         if ((reads || writes || request instanceof PeerRequest.Vote) && !isTurnRunning()) {
             inTurn = peer.id;

@@ -32,6 +32,11 @@ public sealed interface PeerReply {
         return null;
     }
 
+    /** False if another answer to the same request follows. */
+    default boolean isLast() {
+        return this != Offered.TAKEN;
+    }
+
     /** For an answer other than the wanted one, in messages. */
     default String problem() {
         return Objects.toString(refusal(), "unexpected answer");
@@ -68,6 +73,38 @@ public sealed interface PeerReply {
                 case ALONE -> ALONE;
                 case CONTESTED -> new Replicated(contest);
             };
+        }
+    }
+
+    /** To {@link PeerRequest.Offer}. */
+    enum Offered implements PeerReply {
+        /** The write is stored, and not durable yet. {@link Replicated} follows, and may overtake this answer. */
+        TAKEN,
+        /** In place of {@link Replicated}: the slot has another owner by now, so this copy does not count. */
+        TAKEN_UNDER_OLD_ROW,
+        /** Nothing is stored, because a later attempt of the call has asked this owner. */
+        REPEATED
+    }
+
+    /** What an owner knows of the earlier attempts of a call. */
+    enum CallVerdict {
+        NOT_STORED,
+        /** It may have forgotten the call, or has offered it to an owner that has not refused. */
+        UNKNOWN,
+        STORED,
+        /** Stored, and the write has replaced all that a majority had acknowledged before it. */
+        OVERWROTE;
+
+        public boolean isStored() {
+            return this == STORED || this == OVERWROTE;
+        }
+    }
+
+    /** To {@link PeerRequest.FindCall}; {@code object} is the owner's record, or null if it has none or the verdict is unknown. */
+    record CallFound(CallVerdict verdict, @Nullable VersionedObject object) implements PeerReply {
+        @Override
+        public long valueBytes() {
+            return bytesOf(object);
         }
     }
 

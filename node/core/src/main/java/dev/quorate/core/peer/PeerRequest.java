@@ -69,6 +69,8 @@ public sealed interface PeerRequest {
      * @param asOf packed version of the receiver's cluster's ring that the sender knew before it read the object (rules.md G6); 0 from earlier releases
      * @param conditional whether the receiver shall say if it holds another value
      * @param changedSeconds as in {@link Compared.KeyedObject}
+     * @param call names the client's call in all its attempts, so that a repetition can find this one; or {@link #NO_CALL}
+     * @param overwrites whether the write of that call replaces all that a majority had acknowledged before it
      */
     record Replicate(
             Key key,
@@ -80,9 +82,39 @@ public sealed interface PeerRequest {
             @Nullable MoveAttempt moveAttempt,
             long asOf,
             boolean conditional,
-            int changedSeconds)
+            int changedSeconds,
+            long call,
+            boolean overwrites)
             implements Keyed {
         public static final long NEVER = 0;
+        public static final long NO_CALL = 0;
+
+        /** Of no call. */
+        public Replicate(
+                Key key,
+                VersionedObject object,
+                Cause cause,
+                @Nullable NodeId hintFor,
+                long expiresAtHybridTime,
+                long rowEpoch,
+                @Nullable MoveAttempt moveAttempt,
+                long asOf,
+                boolean conditional,
+                int changedSeconds) {
+            this(
+                    key,
+                    object,
+                    cause,
+                    hintFor,
+                    expiresAtHybridTime,
+                    rowEpoch,
+                    moveAttempt,
+                    asOf,
+                    conditional,
+                    changedSeconds,
+                    NO_CALL,
+                    false);
+        }
 
         /** For any row, and any node that may hold the key. */
         public static Replicate of(Key key, VersionedObject object, Cause cause, long asOf) {
@@ -126,7 +158,9 @@ public sealed interface PeerRequest {
                     moveAttempt,
                     asOf,
                     conditional,
-                    changedSeconds);
+                    changedSeconds,
+                    call,
+                    overwrites);
         }
 
         /** The same request to a fallback of that owner. */
@@ -155,6 +189,58 @@ public sealed interface PeerRequest {
                     changedSeconds);
         }
     }
+
+    /**
+     * Store this write, which its coordinator has not stored yet (rules.md O8). An owner that takes it answers {@link PeerReply.Offered#TAKEN} at once, and
+     * again when the write is durable. After any other first answer it has stored nothing. Like a forwarded write, an offer never arrives twice.
+     *
+     * @param write if it is conditional, an owner that holds something that it has missed answers with a {@link PeerReply.ReadReply} instead
+     * @param attempt of the write's call, from 1
+     * @param ageMillis since the coordinator has received that attempt
+     */
+    record Offer(Replicate write, int attempt, int ageMillis) implements Keyed {
+        @Override
+        public Key key() {
+            return write.key();
+        }
+
+        @Override
+        public long rowEpoch() {
+            return write.rowEpoch();
+        }
+
+        @Override
+        public long valueBytes() {
+            return write.valueBytes();
+        }
+
+        /** The same write in that object, to be stored whatever the owner holds. */
+        public Offer unconditional(VersionedObject object) {
+            return new Offer(
+                    new Replicate(
+                            key(),
+                            object,
+                            Cause.CLIENT,
+                            null,
+                            Replicate.NEVER,
+                            rowEpoch(),
+                            null,
+                            write.asOf(),
+                            false,
+                            0,
+                            write.call(),
+                            write.overwrites()),
+                    attempt,
+                    ageMillis);
+        }
+    }
+
+    /**
+     * Say whether you have stored this call, and from now on build and take none of its attempts before this one (rules.md O13).
+     *
+     * @param ageMillis since the call's first attempt that may have been applied
+     */
+    record FindCall(Key key, long rowEpoch, long call, int attempt, int ageMillis) implements Keyed {}
 
     /** The reason why an object is sent. All but writes of clients can wait while the receiver is busy. */
     enum Cause {

@@ -215,4 +215,8 @@ public final class Keyspace {
         Bucket bucket = bucketOf(key);
         return bucket == null ? BucketType.SIBLINGS : bucket.type();
     }
+
+    public boolean isSet(Key key) {
+        return typeOf(key) == BucketType.SET;
+    }
 }

@@ -70,6 +70,9 @@ public final class LocalReplica {
     private final ChangeLog changes;
     private final OrderRepair orderRepair;
     private final SnapshotHold snapshotHold;
+    private final RecentCalls calls;
+    private final CallFences fences;
+    private final GainedSlots gainedSlots;
     private long slowNanos = Long.MAX_VALUE;
 
     /** @param recovers false if no anti-entropy runs: then an empty disk is trusted */
@@ -124,6 +127,9 @@ public final class LocalReplica {
         records.consult(lost);
         this.snapshotHold = new SnapshotHold(node, keyspace);
         records.beforeEachPut(snapshotHold::stored);
+        this.calls = new RecentCalls(this);
+        this.fences = new CallFences(node, config.maxTimeout());
+        this.gainedSlots = new GainedSlots(node, range);
     }
 
     /** Reads what a former process has stored, and rebuilds the tables that storage has lost. */
@@ -195,9 +201,14 @@ public final class LocalReplica {
             // Its word counts only beside that of a majority of the old owners, which know all earlier writes.
             return Contest.ALONE;
         }
+        return hasAllWrites(key, hash) ? Contest.ALONE : Contest.UNKNOWN;
+    }
+
+    /** Whether this node is an owner that holds each write of the key that it has acknowledged, or that was acknowledged in its place. */
+    public boolean hasAllWrites(Key key, KeyHash hash) {
         // The receiver of a slot may own it already, and have taken other writes (rules.md W4).
         boolean mayLackWrites = recovering.mayLack(hash) || moving.proxyOf(ownership.slot(hash)) != null;
-        return ownership.owners(key, hash).contains(node.self()) && !mayLackWrites ? Contest.ALONE : Contest.UNKNOWN;
+        return ownership.owners(key, hash).contains(node.self()) && !mayLackWrites;
     }
 
     /**
@@ -300,6 +311,18 @@ public final class LocalReplica {
 
     public SnapshotHold snapshotHold() {
         return snapshotHold;
+    }
+
+    public RecentCalls calls() {
+        return calls;
+    }
+
+    public CallFences fences() {
+        return fences;
+    }
+
+    public GainedSlots gainedSlots() {
+        return gainedSlots;
     }
 
     public LinkMarks marks() {

@@ -36,6 +36,7 @@ public final class ReplicaSide {
     private final HybridClock hybridClock;
     private final RecordRescue rescue;
     private final HintKeeper keeper;
+    private final OfferCheck offers;
     private final Metrics.Counter merges;
     private final Metrics.Counter noOps;
     private final Metrics.Counter notOwner;
@@ -51,6 +52,7 @@ public final class ReplicaSide {
         this.hybridClock = local.hybridClock();
         this.rescue = new RecordRescue(local);
         this.keeper = new HintKeeper(local);
+        this.offers = new OfferCheck(local, capacity);
         this.merges = node.metrics().counter("replica_merges_total", "Objects merged");
         this.noOps = node.metrics().counter("replica_merges_unchanged_total", "Objects that changed nothing");
         this.notOwner = node.metrics().counter("not_owner_total", "Requests for keys of other nodes");
@@ -69,6 +71,19 @@ public final class ReplicaSide {
     }
 
     public void replicate(PeerRequest.Replicate request, KeyHash hash, Consumer<PeerReply> answer) {
+        replicate(request, null, hash, answer);
+    }
+
+    /** Answers twice if it takes the offer: at once, and when the write is durable. */
+    public void offer(PeerRequest.Offer offer, KeyHash hash, Consumer<PeerReply> answer) {
+        replicate(offer.write(), offer, hash, answer);
+    }
+
+    private void replicate(
+            PeerRequest.Replicate request,
+            PeerRequest.@Nullable Offer offer,
+            KeyHash hash,
+            Consumer<PeerReply> answer) {
         if (local.clockGate().refuses(request.key())) {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;
@@ -102,7 +117,7 @@ public final class ReplicaSide {
         if (request.cause() == PeerRequest.Cause.CLIENT && request.moveAttempt() == null) {
             local.work().written(hash, request.object().valueBytes(), 1);
         }
-        merge(request, hash, fallbackFor, kindOf(request), answer);
+        merge(request, offer, hash, fallbackFor, kindOf(request), answer);
     }
 
     /** No node stores an object that every node may forget (collection.md E7). Returns true if this is one, and has then answered its sender. */
@@ -148,6 +163,7 @@ public final class ReplicaSide {
     /** Merges an object into this node's record, and answers when the result is durable. */
     private void merge(
             PeerRequest.Replicate request,
+            PeerRequest.@Nullable Offer offer,
             KeyHash hash,
             @Nullable NodeId fallbackFor,
             WriteKind kind,
@@ -186,6 +202,11 @@ public final class ReplicaSide {
                 return;
             }
             StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
+            PeerReply objection = offer == null ? null : offers.objectionTo(offer, hash, held);
+            if (objection != null) {
+                answer.accept(objection);
+                return;
+            }
             StoredRecord merged =
                     local.lifetimes().toStore(held, local.versions().merge(held, key, incoming));
             if (held == null && local.changes().isCopy(request, hash)) {
@@ -196,7 +217,10 @@ public final class ReplicaSide {
                 }
                 merged = merged.changedAt(request.changedSeconds());
             }
-            local.marks().merged(request, hash, held);
+            if (offer == null) {
+                // The coordinator of an offer may never store it, and then marks nothing in this node's place.
+                local.marks().merged(request, hash, held);
+            }
             if (fallbackFor != null) {
                 if (!keeper.takes(merged, fallbackFor)) {
                     answer.accept(new PeerReply.Refused(PeerReply.Refusal.HINTS_FULL));
@@ -207,7 +231,13 @@ public final class ReplicaSide {
             if (merged == held) {
                 noOps.increment();
                 // The record that it was compared with may not be durable yet (rules.md A4).
-                acknowledge(request, hash, merged.object(), local.records().barrier(hash), answer);
+                acknowledge(
+                        request,
+                        offer != null,
+                        hash,
+                        merged.object(),
+                        local.records().barrier(hash),
+                        answer);
             } else if (local.snapshotHold().refuses(key)) {
                 answer.accept(PeerReply.Refused.OVERLOADED);
             } else if (!local.fits(merged)) {
@@ -220,7 +250,7 @@ public final class ReplicaSide {
                     keeper.kept();
                 }
                 CompletionStage<Storage.Durable> durable = local.records().commit(hash, held, merged);
-                acknowledge(request, hash, merged.object(), durable, answer);
+                acknowledge(request, offer != null, hash, merged.object(), durable, answer);
             }
         });
         if (!accepted) {
@@ -329,30 +359,40 @@ public final class ReplicaSide {
     /** A write is acknowledged only when no crash can undo it (rules.md A4). */
     private void acknowledge(
             PeerRequest.Replicate request,
+            boolean offered,
             KeyHash hash,
             VersionedObject merged,
             CompletionStage<Storage.Durable> durable,
             Consumer<PeerReply> answer) {
+        if (request.cause() == PeerRequest.Cause.CLIENT && request.moveAttempt() == null) {
+            local.calls().stored(request);
+        }
+        if (offered) {
+            answer.accept(PeerReply.Offered.TAKEN);
+        }
         Watched.whenComplete(durable, node.loop(), (done, failure) -> {
             // A failed log has ended the process, or soon will. The write may have been applied, so no answer is the
             // only correct one.
             if (failure == null) {
-                answer.accept(
-                        request.conditional()
-                                ? PeerReply.Replicated.of(local.contest(
-                                        request.key(),
-                                        hash,
-                                        merged,
-                                        request.object().dots()))
-                                : withoutCondition(request, merged));
+                answer.accept(offered ? PeerReply.Replicated.INSTANCE : stored(request, hash, merged));
             } else if (isStale(request, hash)) {
                 // The slot has another owner, which did not get this change from here, so the change does not count.
-                answer.accept(new PeerReply.Refused(PeerReply.Refusal.STALE_RING));
+                answer.accept(
+                        offered
+                                ? PeerReply.Offered.TAKEN_UNDER_OLD_ROW
+                                : new PeerReply.Refused(PeerReply.Refusal.STALE_RING));
             } else if (request.cause() == PeerRequest.Cause.ANTI_ENTROPY) {
                 // The sender does not count it as a copy, and waits for this answer without a timeout.
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
             }
         });
+    }
+
+    private PeerReply stored(PeerRequest.Replicate request, KeyHash hash, VersionedObject merged) {
+        return request.conditional()
+                ? PeerReply.Replicated.of(local.contest(
+                        request.key(), hash, merged, request.object().dots()))
+                : withoutCondition(request, merged);
     }
 
     /** The coordinator of a set's write learns whether it has missed the mark of a repetition (rules.md N9). */

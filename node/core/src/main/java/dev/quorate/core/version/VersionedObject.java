@@ -160,6 +160,12 @@ public final class VersionedObject {
         return of(context(), siblings().stream().map(change).toList());
     }
 
+    /** The same siblings, with a context that also covers these dots. */
+    public VersionedObject covering(Actor actor, long from, long toInclusive, int seconds) {
+        CausalContext wider = context().withInterval(actor, from, toInclusive, seconds);
+        return wider == context() ? this : new VersionedObject(wider, siblingArray());
+    }
+
     /** Ascending. */
     public List<Dot> dots() {
         Sibling[] siblings = siblingArray();

@@ -22,10 +22,12 @@ public record SimMessage(
         return reply == null;
     }
 
-    /** A real stream never repeats the forwarding of a whole operation, and core relies on that. */
+    /** A real stream never repeats the forwarding of a whole operation or an offer, and core relies on that. */
     boolean mayArriveTwice() {
         return !isRequest()
-                || !(request instanceof PeerRequest.ForwardGet || request instanceof PeerRequest.ForwardWrite);
+                || !(request instanceof PeerRequest.ForwardGet
+                        || request instanceof PeerRequest.ForwardWrite
+                        || request instanceof PeerRequest.Offer);
     }
 
     public void arrive() {

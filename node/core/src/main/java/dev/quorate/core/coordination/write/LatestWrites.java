@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.write;
 
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.Lifetimes;
@@ -30,10 +31,22 @@ final class LatestWrites implements WriteSemantics {
         this.windows = windows;
     }
 
-    /** Another owner may hold an earlier write from a fast clock, which only a second write with a higher time beats. */
+    /** Another owner may hold an earlier write from a fast clock, which only a higher time beats. */
     @Override
     public boolean isPlain(WriteCommand command, Bucket.BlindWrites policy) {
         return true;
+    }
+
+    /** With the caller's context, a delete gets a time above the value that the caller has read. */
+    @Override
+    public boolean removesUnnamed(WriteCommand command, Bucket.BlindWrites policy) {
+        return command.isDelete() && (command.seen() == null || command.carried());
+    }
+
+    /** The write could lose to an earlier one without a trace (rules.md T3). */
+    @Override
+    public boolean needsMajority(WriteCommand command) {
+        return command.mode() == Mode.STRICT;
     }
 
     /** The first attempt may have lost to an earlier write from a fast clock (rules.md T2). */

@@ -21,12 +21,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a key's owners before a write removes set items or increments. Such a write removes only what its coordinator
+ * Reads a key's owners before a write removes values, set items or increments. Such a write removes only what its coordinator
  * has seen, and this node's record may lack acknowledged writes. Confined to the event loop.
  */
 final class RemovalReads {
     /** What the owners held before a removal; {@code object} is null if they held nothing, or did not answer. */
-    record Observed(@Nullable VersionedObject object, Overwrite overwrite) {}
+    record Observed(@Nullable VersionedObject object, Overwrite overwrite) {
+        /** For an {@link OfferedWrite}, which knows itself what it has overwritten. */
+        Observed(@Nullable VersionedObject object) {
+            this(object, Overwrite.UNKNOWN);
+        }
+    }
 
     private final LocalReplica local;
     private final ReadCoordinator reads;
@@ -39,8 +44,49 @@ final class RemovalReads {
         Metrics metrics = local.node().metrics();
         this.unconfirmed = metrics.counter(
                 "removals_unconfirmed_total", "Removals in sets and counters that read fewer than R owners");
-        this.refused = metrics.counter(
-                "removals_refused_total", "Writes of sets and counters refused: the owners could not be read");
+        this.refused = metrics.counter("removals_refused_total", "Writes refused: the owners could not be read first");
+    }
+
+    /** One of these owners has each earlier write that a majority has acknowledged. */
+    void readMajority(
+            WriteCommand command,
+            KeyHash hash,
+            List<NodeId> owners,
+            Duration timeout,
+            Consumer<Result<GetAnswer>> then) {
+        GetCommand get = new GetCommand(
+                command.key(), owners.size() / 2 + 1, 0, Mode.STRICT, command.localQuorum(), 0, Consistency.QUORUM);
+        reads.readForRewrite(get, hash, timeout, then);
+    }
+
+    /** Reads a majority of these owners, or at least one if the caller has chosen a lower W. Without them the write is refused (rules.md O15). */
+    void observeForRemoval(
+            WriteCommand command,
+            KeyHash hash,
+            List<NodeId> owners,
+            Duration timeout,
+            Consumer<Result<Observed>> then) {
+        if (2 * command.w() > owners.size()) {
+            readMajority(
+                    command,
+                    hash,
+                    owners,
+                    timeout,
+                    result -> then.accept(result.match(
+                            read -> Result.of(new Observed(read.object(), Overwrite.AT_ONCE)),
+                            failure -> Result.failed(refusal(owners)))));
+        } else if (local.hasAllWrites(command.key(), hash)) {
+            observe(command, hash, owners, timeout, then);
+        } else {
+            GetCommand get = new GetCommand(command.key(), 1, 0, Mode.STRICT, command.localQuorum(), 0, null);
+            reads.readForRewrite(
+                    get,
+                    hash,
+                    timeout,
+                    result -> then.accept(result.match(
+                            read -> Result.of(new Observed(read.object())),
+                            failure -> Result.failed(refusal(owners)))));
+        }
     }
 
     /** Reads R of these owners, or all that are reachable. A failure says that the write must not go on without them (rules.md N3). */
@@ -64,8 +110,7 @@ final class RemovalReads {
             boolean ownersAreAway = r < Math.min(wanted, majority);
             boolean mustRead = command.mode() == Mode.STRICT || !ownersAreAway && reads.mayBeAtFault(deadlineNanos);
             if ((read == null || ownersAreAway) && mustRead && command.w() >= majority) {
-                refused.increment();
-                then.accept(Result.failed(unread(owners)));
+                then.accept(Result.failed(refusal(owners)));
                 return;
             }
             if (read == null || r < wanted) {
@@ -77,7 +122,9 @@ final class RemovalReads {
         });
     }
 
-    private Failure unread(List<NodeId> owners) {
+    /** Counts a write that is refused since it could not read these owners. */
+    Failure refusal(List<NodeId> owners) {
+        refused.increment();
         return Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
                 .with("node", local.node().self())
                 .with("cause", "the write has to read the owners first, and too few have answered")

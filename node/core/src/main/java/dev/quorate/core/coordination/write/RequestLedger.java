@@ -53,6 +53,7 @@ public final class RequestLedger {
         private Overwrite overwrite = Overwrite.UNKNOWN;
         private boolean underWay = true;
         private boolean inDoubt;
+        private int attempt;
 
         private KnownWrite(KeyHash id, long content, long sinceNanos) {
             this.id = id;
@@ -109,6 +110,11 @@ public final class RequestLedger {
         /** An attempt without a dot may still take effect, so the entry stays. */
         public void leftInDoubt() {
             inDoubt = true;
+        }
+
+        /** Whether the command repeats an attempt that has ended without a dot here. Only the other owners can tell what became of that. */
+        boolean isLeftInDoubtBefore(WriteCommand command) {
+            return dot == null && !underWay && command.attempt() > attempt;
         }
 
         /** When the first attempt began. */
@@ -183,6 +189,7 @@ public final class RequestLedger {
         }
 
         KnownWrite entry = new KnownWrite(id, contentOf(command), clock.nanos());
+        entry.attempt = command.attempt();
         open.put(id, entry);
         return entry;
     }

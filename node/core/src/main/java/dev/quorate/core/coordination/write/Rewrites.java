@@ -13,6 +13,7 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.VersionedObject;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a plain write replace the earlier writes that its coordinator had missed. If the write reached W without being
+ * Below the level of offers, makes a plain write replace the earlier writes that its coordinator had missed. If the write reached W without being
  * alone on a majority of the owners, this class reads a majority and, if that holds another sibling, writes once more
  * with a new dot that supersedes it (rules.md O3 to O7). It also makes the second copy of an add that has missed a mark (N9).
  * Confined to the event loop.
@@ -108,7 +109,10 @@ final class Rewrites {
         reads.readForRewrite(get, first.hash(), timeout, result -> {
             if (result instanceof Result.Failed<GetAnswer>) {
                 done.accept(unfinished(
-                        first, 0, first.answer().report().strict() && reads.mayBeAtFault(readDeadlineNanos)));
+                        first,
+                        0,
+                        local.node().ring().state().allows(Feature.MAJORITY_REMOVALS)
+                                || first.answer().report().strict() && reads.mayBeAtFault(readDeadlineNanos)));
             } else if (result instanceof Result.Answered<GetAnswer> answered) {
                 VersionedObject found = answered.answer().object();
                 if (first.followUp() == WriteSemantics.FollowUp.CHECK) {

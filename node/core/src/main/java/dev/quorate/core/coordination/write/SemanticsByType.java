@@ -16,14 +16,19 @@ final class SemanticsByType {
     private final Map<BucketType, WriteSemantics> byType = new EnumMap<>(BucketType.class);
 
     SemanticsByType(
-            LocalReplica local, DotMint mint, AnswerSize sizes, WriteCondition conditions, SizeRefusals refusals) {
+            LocalReplica local,
+            DotMint mint,
+            AnswerSize sizes,
+            WriteCondition conditions,
+            SizeRefusals refusals,
+            OpenOffers offers) {
         WindowCheck windows = new WindowCheck(local.node());
         for (BucketType type : BucketType.values()) {
             WriteSemantics semantics = switch (type) {
                 case SIBLINGS -> new SiblingWrites(local, mint, sizes, conditions, refusals);
                 case LATEST -> new LatestWrites(local, mint, windows);
                 case COUNTER -> new CounterWrites(local, mint);
-                case SET -> new SetWrites(local, mint, windows);
+                case SET -> new SetWrites(local, mint, windows, offers);
                 // The owners vote on these writes, so they go to RegisterCoordinator.
                 case LINEARIZABLE -> null;
             };

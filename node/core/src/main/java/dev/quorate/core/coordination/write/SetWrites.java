@@ -3,12 +3,14 @@ package dev.quorate.core.coordination.write;
 import dev.quorate.core.coordination.quorum.AnswerSize;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
@@ -35,11 +37,13 @@ final class SetWrites implements WriteSemantics {
     private final VersionRules versions;
     private final DotMint mint;
     private final WindowCheck windows;
+    private final OpenOffers offers;
     private final Metrics.Counter setsFull;
     private final Metrics.Counter marksDisplaced;
     private final Metrics.Counter repetitionsRefused;
 
-    SetWrites(LocalReplica local, DotMint mint, WindowCheck windows) {
+    SetWrites(LocalReplica local, DotMint mint, WindowCheck windows, OpenOffers offers) {
+        this.offers = offers;
         this.local = local;
         this.versions = local.versions();
         this.mint = mint;
@@ -50,6 +54,11 @@ final class SetWrites implements WriteSemantics {
                 "set_marks_displaced_total", "Repeated writes that made a set forget an earlier repetition");
         this.repetitionsRefused = metrics.counter(
                 "set_repetitions_refused_total", "Repeated writes refused: the set has too many recent marks");
+    }
+
+    @Override
+    public boolean isOffered(WriteCommand command, Bucket.BlindWrites policy) {
+        return true;
     }
 
     @Override
@@ -114,7 +123,7 @@ final class SetWrites implements WriteSemantics {
             // Items that have expired by an unconfirmed clock stay only while the set has room for them.
             record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, nowSeconds);
         }
-        String excess = onlyRemoves(command) ? null : excess(held, record.object());
+        String excess = onlyRemoves(command) ? null : excessWithOffers(held, record);
         if (excess != null) {
             setsFull.increment();
             outcome.refused(SizeRefusals.full("the set would have " + excess
@@ -122,7 +131,8 @@ final class SetWrites implements WriteSemantics {
             return;
         }
         if (window != null && window.afterMillis() != 0 && call != Sibling.NO_CALL) {
-            if (!RepetitionMarks.hasRoomFor(known, call, nowSeconds)) {
+            if (!RepetitionMarks.hasRoomFor(
+                    offers.unitedWith(local.keyspace().hash(command.key()), known), call, nowSeconds)) {
                 outcome.refused(tooManyRepetitions());
                 return;
             }
@@ -171,14 +181,36 @@ final class SetWrites implements WriteSemantics {
                                 + " s, which is the limit. Make the call again");
     }
 
+    /** The adds that wait for their partners count too, or one client could exceed the limits with many at once. */
+    private @Nullable String excessWithOffers(@Nullable StoredRecord held, StoredRecord built) {
+        VersionedObject set = built.object();
+        String excess = excess(held, set);
+        if (excess != null
+                || held != null
+                        && set.siblingCount() <= held.object().siblingCount()
+                        && set.valueBytes() <= held.object().valueBytes()) {
+            return excess;
+        }
+        KeyHash hash = local.keyspace().hash(built.key());
+        return offers.mayExceed(hash, set, Mutation.SetUpdate.MAX_ITEMS, maxBytes())
+                ? excess(held, offers.mergedInto(hash, set))
+                : null;
+    }
+
+    /** As much as the siblings of an ordinary key may take. */
+    private long maxBytes() {
+        ReplicationConfig config = local.config();
+        return Math.min(
+                (long) config.maxSiblings() * config.maxRecordBytes(),
+                Math.max(
+                        config.maxRecordBytes(),
+                        config.maxAnswerBytes() - AnswerSize.overheadBytes(Mutation.SetUpdate.MAX_ITEMS)));
+    }
+
     /** Null unless the write makes the set grow beyond a limit. A merge may have exceeded it already. */
     private @Nullable String excess(@Nullable StoredRecord held, VersionedObject set) {
         int mostItems = Mutation.SetUpdate.MAX_ITEMS;
-        ReplicationConfig config = local.config();
-        // As much as the siblings of an ordinary key may take.
-        long mostBytes = Math.min(
-                (long) config.maxSiblings() * config.maxRecordBytes(),
-                Math.max(config.maxRecordBytes(), config.maxAnswerBytes() - AnswerSize.overheadBytes(mostItems)));
+        long mostBytes = maxBytes();
         if (set.siblingCount() <= mostItems && set.valueBytes() <= mostBytes) {
             return null;
         }

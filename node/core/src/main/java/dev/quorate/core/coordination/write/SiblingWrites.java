@@ -9,6 +9,7 @@ import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,32 @@ final class SiblingWrites implements WriteSemantics {
                 && (command.seen() == null || command.carried());
     }
 
+    @Override
+    public boolean removesUnnamed(WriteCommand command, Bucket.BlindWrites policy) {
+        return command.isDelete() && isPlain(command, policy) && !mayMeanEmptyContext(command);
+    }
+
+    /** The Java SDK sends a write with an empty context as a second attempt. */
+    @Override
+    public boolean mayMeanEmptyContext(WriteCommand command) {
+        return command.attempt() > 1 && !command.carried() && command.callAgeMillis() == 0;
+    }
+
+    /** It covers the equal sibling, if the write has not been replaced, and no other (rules.md A1). */
+    @Override
+    public CausalContext contextOfEarlierAttempt(WriteCommand command, VersionedObject stored, VersionRules versions) {
+        List<Dot> equal = stored.siblings().stream()
+                .filter(sibling ->
+                        sibling.kind() == command.kind() && sibling.value().equals(command.value()))
+                .map(Sibling::dot)
+                .toList();
+        if (equal.size() == stored.siblingCount()) {
+            return versions.readContext(stored);
+        }
+        CausalContext own = versions.partialContext(stored, equal);
+        return command.seen() == null ? own : own.union(command.seen());
+    }
+
     /**
      * After an earlier attempt, what other owners hold could be a successor of the write itself, so a retry replaces nothing more (rules.md O6). That
      * of a delete must still not leave a value unnoticed (O7).
@@ -51,8 +78,7 @@ final class SiblingWrites implements WriteSemantics {
         if (command.attempt() <= 1 && !replicatesAgain) {
             return FollowUp.REWRITE;
         }
-        // The Java SDK sends a delete with an empty context, which is to remove nothing, as a second attempt. Only
-        // "carried" tells that from a retry.
+        // Only "carried" tells the retry of a delete from one with an empty context, which is to remove nothing.
         return command.isDelete() && (replicatesAgain || command.carried()) ? FollowUp.CHECK : FollowUp.NONE;
     }
 

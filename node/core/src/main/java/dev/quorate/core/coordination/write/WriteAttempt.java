@@ -15,6 +15,7 @@ import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
@@ -36,6 +37,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,18 +45,20 @@ import org.jspecify.annotations.Nullable;
  * One attempt at one write, with the same steps for every type of bucket: it checks that a quorum is reachable, reads
  * other owners if the write needs that, builds and stores this node's record, replicates it through
  * {@link WriteFanOut}, and answers when W nodes have it. {@link WriteSemantics} decides what differs by type. A plain
- * write that was not alone on a majority of the owners continues in {@link Rewrites}. {@link WritePhase} has its states. Confined to the event loop.
+ * write or one of a set is stored only when its {@link OfferedWrite} has settled what it replaces. Below that level, it may continue in {@link Rewrites}. {@link WritePhase} has its states. Confined to the event loop.
  */
 final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.Outcome {
     private static final String TOO_MANY_WRITES = "too many writes of this key are waiting";
+    private static final String SLOT_MOVED = "the slot moved to another node before the write began";
 
     /**
      * What the answer will say of the record that is being replicated.
      *
+     * @param dot null for an earlier attempt that the owners have found
      * @param incomplete whether a plain write needs a second copy even if it is alone
      */
     private record SentRecord(
-            Dot dot,
+            @Nullable Dot dot,
             CausalContext context,
             @Nullable VersionedObject siblings,
             long number,
@@ -78,7 +82,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     private final Bucket.BlindWrites policy;
     private final WriteSemantics semantics;
     private final boolean plain;
+    private final boolean removes;
+    private final long call;
     private final long asOf;
+    // Null unless the write is offered.
+    private final @Nullable OfferedWrite offered;
     private final FollowUp followUp;
     // Null unless the owners judge the write.
     private final @Nullable ContestTally tally;
@@ -95,6 +103,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     // BUILDING sets these. This node's former record is kept only while the next one is built, so that no waiting write
     // retains it.
     private @Nullable StoredRecord replaced;
+    private @Nullable StoredRecord basis;
     private @Nullable Dot firstDot;
     private int expirySeconds;
 
@@ -142,13 +151,40 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 coordinator.quorums.forWrite(
                         key, command.level(), command.localQuorum(), command.w(), command.pw(), owners),
                 this);
+        this.removes = ring.allows(Feature.MAJORITY_REMOVALS) && semantics.removesUnnamed(command, policy);
+        this.call = entry != null && ring.allows(Feature.OFFERS) && semantics.isOffered(command, policy)
+                ? entry.fingerprint()
+                : PeerRequest.Replicate.NO_CALL;
+        this.offered = offeredWrite();
         boolean plainFirstCopy = plain && !start.isSecondCopy();
-        this.followUp = plainFirstCopy
-                ? semantics.followUp(command, start.kind() == WriteStart.StartKind.REPLICATE_AGAIN)
-                : FollowUp.NONE;
+        this.followUp = plainFirstCopy && offered == null ? followUp() : FollowUp.NONE;
         this.tally = plainFirstCopy ? plainTally() : conditionalTally();
         this.lone = LoneCopy.of(local, fanOut.quorum().required(), owners.size());
         this.timer = node.timers().after(timeout, this::expire);
+    }
+
+    /** From the level of offers on, no write gets a second copy. Only the retry of a delete that was not offered is still checked. */
+    private FollowUp followUp() {
+        FollowUp wanted = semantics.followUp(command, start.kind() == WriteStart.StartKind.REPLICATE_AGAIN);
+        boolean settled = wanted == FollowUp.REWRITE || start.overwrite() == Overwrite.AT_ONCE;
+        return settled && ring.allows(Feature.OFFERS) ? FollowUp.NONE : wanted;
+    }
+
+    /** Null unless the write is offered. With W below a majority, its client does not want to wait for a second owner. */
+    private @Nullable OfferedWrite offeredWrite() {
+        if (!ring.allows(Feature.OFFERS)
+                || start.kind() == WriteStart.StartKind.REPLICATE_AGAIN
+                || start.isSecondCopy()
+                || !semantics.isOffered(command, policy)) {
+            return null;
+        }
+        List<NodeId> readers = countingReaders();
+        // Without a request id no earlier attempt can be found, so a late retry must replace nothing that it has not
+        // seen.
+        boolean untraceable = entry == null && start.mayDuplicate() && semantics.toleratesLateWrites();
+        return untraceable || 2 * command.w() <= readers.size() || !readers.contains(node.self())
+                ? null
+                : new OfferedWrite(coordinator, this, command, hash, semantics, readers, call, removes);
     }
 
     /**
@@ -170,7 +206,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         Failure early = unsafeRetry != null ? unsafeRetry : refuseEarly();
         if (early != null) {
             finish(Result.failed(early));
-        } else if (start.kind() == WriteStart.StartKind.ADD_AGAIN) {
+        } else if (offered != null) {
+            offered.begin(start.mayDuplicate());
+        } else if (start.kind() == WriteStart.StartKind.ADD_AGAIN || removes && !local.hasAllWrites(key, hash)) {
             observeAndWrite();
         } else if (plain || start.kind() == WriteStart.StartKind.REWRITE) {
             write();
@@ -184,7 +222,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     }
 
     /** Events that come after the end change no phase. */
-    private void enter(WritePhase next) {
+    void enter(WritePhase next) {
         if (!isFinished()) {
             Check.state(phase.leadsTo(next), "a write has skipped a phase after %s", phase);
             Check.state(
@@ -213,20 +251,19 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     private void observeAndWrite() {
         enter(WritePhase.READING);
-        List<NodeId> readable = local.ownership().owners(key, hash);
-        coordinator.removalReads.observe(
-                command,
-                hash,
-                command.localQuorum() ? coordinator.datacenter.near(readable) : readable,
-                node.timeUntil(deadlineNanos).dividedBy(2),
-                result -> {
-                    if (result instanceof Result.Answered<RemovalReads.Observed> read) {
-                        observed = read.answer();
-                        write();
-                    } else if (result instanceof Result.Failed<RemovalReads.Observed> unread) {
-                        refused(unread.failure());
-                    }
-                });
+        Duration timeout = node.timeUntil(deadlineNanos).dividedBy(2);
+        Consumer<Result<RemovalReads.Observed>> then = result -> {
+            if (result instanceof Result.Answered<RemovalReads.Observed> read) {
+                write(read.answer());
+            } else if (result instanceof Result.Failed<RemovalReads.Observed> unread) {
+                refused(unread.failure());
+            }
+        };
+        if (removes) {
+            coordinator.removalReads.observeForRemoval(command, hash, countingReaders(), timeout, then);
+        } else {
+            coordinator.removalReads.observe(command, hash, countingReaders(), timeout, then);
+        }
     }
 
     /** The owners on which a write must have met no other value. Any two such sets overlap (rules.md W2). */
@@ -251,7 +288,16 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     /** REWRITTEN for a second copy, even if that is not plain because the bucket's policy has changed since the first. */
     private Overwrite overwrite() {
+        if (offered != null) {
+            return offered.overwrites() && (plain || removes) ? Overwrite.AT_ONCE : Overwrite.UNKNOWN;
+        }
         return observed == null ? start.overwrite() : observed.overwrite();
+    }
+
+    /** Builds the write from this node's record, and from what other owners hold if they were read. */
+    void write(RemovalReads.@Nullable Observed read) {
+        observed = read;
+        write();
     }
 
     private void write() {
@@ -284,11 +330,49 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             finish(neverBegan("the log of this node is backed up"));
             return;
         }
-        replicate(held, dot, start.superseded(), local.records().barrier(hash));
+        replicate(held, dot, start.superseded(), null, local.records().barrier(hash));
     }
 
-    private List<NodeId> countingOwners() {
+    List<NodeId> countingOwners() {
         return command.localQuorum() ? coordinator.datacenter.near(owners) : owners;
+    }
+
+    /** The counting owners that serve reads. */
+    private List<NodeId> countingReaders() {
+        List<NodeId> readers = local.ownership().owners(key, hash);
+        return command.localQuorum() ? coordinator.datacenter.near(readers) : readers;
+    }
+
+    long rowEpoch() {
+        return fanOut.rowEpoch();
+    }
+
+    long begunNanos() {
+        return begunNanos;
+    }
+
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    boolean reachesFallback() {
+        return fanOut.othersReachable(1) > 0;
+    }
+
+    /** This attempt has written nothing, and that owner has a later row of the key. Begins again under its ring, or else fails in that way. */
+    void beginUnderRingOf(NodeId owner, Failure otherwise) {
+        local.whole().fetchRing(owner, () -> {
+            if (isFinished() || local.ownership().rowEpoch(hash) <= rowEpoch()) {
+                refused(otherwise);
+            } else if (!local.ownership().owners(key, hash).contains(node.self())) {
+                finish(neverBegan(SLOT_MOVED));
+            } else {
+                end();
+                WriteCommand present = coordinator.underPresentRow(
+                        command.agedBy((node.clock().nanos() - begunNanos) / 1_000_000), hash);
+                new WriteAttempt(coordinator, start, present, hash, node.timeUntil(deadlineNanos), entry, done).begin();
+            }
+        });
     }
 
     private @Nullable Failure refuseEarly() {
@@ -313,6 +397,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                     .with("alive", alive + others)
                     .with("replicas", counting)
                     .with("unreachable", unreachable);
+        }
+        if (removes && !counting.contains(node.self())) {
+            // A fallback has seen nothing that it could remove (rules.md O15).
+            return coordinator.removalReads.refusal(counting);
         }
         return fanOut.hasOwnPosition() ? refusedByStorage() : noRoomForHints();
     }
@@ -340,32 +428,28 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             expire();
             return;
         }
-        if (lookup instanceof Lookup.Damaged) {
-            coordinator.replicaSide.rescue().start(key, hash);
-            finish(Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("node", node.self())));
+        if (!mayUpdate(lookup)) {
             return;
         }
-        boolean sameRing = ring == node.ring().state();
-        if (!sameRing && local.keyspace().isDropped(key)) {
-            finish(Result.failed(Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
-                    .with("buckets", local.keyspace().names())));
+        if (offered != null && offered.isRepeated()) {
+            refused(offered.repeated());
             return;
         }
-        if (!sameRing
-                && owners.contains(node.self())
-                && !local.ownership().writeOwners(key, hash).contains(node.self())) {
-            // This node no longer owns the slot, so no other node would ever get what it writes now.
-            finish(neverBegan("the slot moved to another node before the write began"));
-            return;
-        }
-        StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
-        CausalContext effective =
-                semantics.effectiveContext(command, policy, held, start.mayDuplicate() && observed == null);
+        StoredRecord stored = lookup instanceof Lookup.Found found ? found.record() : null;
+        VersionedObject read = observed == null ? null : observed.object();
+        StoredRecord held = read == null ? stored : merged(stored, read);
+        boolean mayDuplicate = offered == null ? start.mayDuplicate() : offered.mayDuplicate();
+        CausalContext effective = semantics.effectiveContext(command, policy, held, mayDuplicate);
         if (effective == null) {
             finish(Result.failed(Failure.of(Failure.Kind.CONTEXT_REQUIRED)));
             return;
         }
         effective = effective.union(alsoSuperseded);
+        // A plain write replaces the offers that this node has made before it (rules.md O11).
+        boolean replacesOffers = plain && !mayDuplicate;
+        if (replacesOffers) {
+            effective = effective.union(coordinator.offers.context(hash));
+        }
         DotMint mint = coordinator.mint;
         // This check comes first: if another process has used this node's identity, valid contexts would look forged
         // below.
@@ -383,26 +467,55 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
             return;
         }
         expirySeconds = local.lifetimes().expiryOf(command);
-        build(held, effective);
+        build(stored, coordinator.offers.basis(hash, held, replacesOffers), effective);
     }
 
-    private void build(@Nullable StoredRecord held, CausalContext effective) {
-        if (observed == null && held != null && semantics.needsOtherOwners(held)) {
-            observeAndWrite();
+    private StoredRecord merged(@Nullable StoredRecord stored, VersionedObject other) {
+        return local.lifetimes().toStore(stored, local.versions().merge(stored, key, other));
+    }
+
+    private void build(@Nullable StoredRecord stored, @Nullable StoredRecord known, CausalContext effective) {
+        if (observed == null && stored != null && semantics.needsOtherOwners(stored)) {
+            if (offered == null) {
+                observeAndWrite();
+            } else {
+                offered.readMajority();
+            }
             return;
         }
-        VersionedObject read = observed == null ? null : observed.object();
-        if (read != null && local.refusesAsOld(asOf)) {
+        if (observed != null && observed.object() != null && local.refusesAsOld(asOf)) {
             finish(neverBegan("the topology changed during the write"));
             return;
         }
-        StoredRecord known = read == null
-                ? held
-                : local.lifetimes().toStore(held, local.versions().merge(held, key, read));
-        replaced = held;
+        replaced = stored;
+        basis = known;
         firstDot = coordinator.mint.peek();
         semantics.build(command, known, effective, expirySeconds == 0 ? Sibling.NO_EXPIRY : expirySeconds, this);
         replaced = null;
+        basis = null;
+    }
+
+    /** Ends the attempt unless this node may still change the record that it has found. */
+    private boolean mayUpdate(Lookup lookup) {
+        if (lookup instanceof Lookup.Damaged) {
+            coordinator.replicaSide.rescue().start(key, hash);
+            finish(Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("node", node.self())));
+            return false;
+        }
+        boolean sameRing = ring == node.ring().state();
+        if (!sameRing && local.keyspace().isDropped(key)) {
+            finish(Result.failed(Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
+                    .with("buckets", local.keyspace().names())));
+            return false;
+        }
+        if (!sameRing
+                && owners.contains(node.self())
+                && !local.ownership().writeOwners(key, hash).contains(node.self())) {
+            // This node no longer owns the slot, so no other node would ever get what it writes now.
+            finish(neverBegan(SLOT_MOVED));
+            return false;
+        }
+        return true;
     }
 
     @Override
@@ -410,23 +523,91 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         finish(Result.failed(failure));
     }
 
-    /** Stores the record on this node, and sends it to the other owners while the log syncs. */
     @Override
     public void built(StoredRecord built, Dot dot, CausalContext effective) {
         if (!local.fits(built)) {
             finish(Result.failed(coordinator.refusals.tooLarge(built.size(), local.largestRecordBytes())));
             return;
         }
-        StoredRecord record = fanOut.plan(built);
-        if (entry != null) {
+        if (offered == null
+                || !offered.offer(basis, built.object(), Objects.requireNonNull(firstDot), dot, effective)) {
+            coordinator.offers.bypassed(hash);
+            commit(replaced, coordinator.offers.withOwnInterval(hash, replaced, built), dot, effective, null);
+        }
+    }
+
+    /** A partner has taken the offer, or the write does without one. */
+    void storeOffered(WriteOffer offer, Dot dot, CausalContext effective) {
+        store(
+                offer.object(),
+                (held, record) -> commit(held, Objects.requireNonNull(offered).stored(record), dot, effective, offer));
+    }
+
+    /** Brings the record of an owner that has stored an earlier attempt to W owners, and mints nothing. */
+    void storeEarlierAttempt(VersionedObject object) {
+        store(object, (held, record) -> commit(held, record, null, CausalContext.EMPTY, null));
+    }
+
+    /** Merges the object into this node's record. {@code then} gets the record before and after, unless this node cannot store it. */
+    private void store(VersionedObject object, BiConsumer<@Nullable StoredRecord, StoredRecord> then) {
+        enter(WritePhase.STORING);
+        withRecord(lookup -> {
+            if (isFinished() || !mayUpdate(lookup)) {
+                return;
+            }
+            StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
+            StoredRecord record = merged(held, object);
+            // The write was admitted, and another owner may have it. So it gets the room of a replica.
+            Failure refused = coordinator.refusedByStorage(
+                    semantics.onlyRemoves(command) ? WriteKind.REPLICA_MERGE : WriteKind.REPLICA_PUT);
+            if (refused != null) {
+                refused(refused);
+            } else if (local.refusesAsOld(asOf) || !fanOut.mayHoldHere(held)) {
+                finish(neverBegan("the topology changed during the write"));
+            } else if (!local.fits(record)) {
+                refused(coordinator.refusals.tooLarge(record.size(), local.largestRecordBytes()));
+            } else {
+                then.accept(held, record);
+            }
+        });
+    }
+
+    /** Stores the record on this node, and sends it to the other owners while the log syncs. */
+    private void commit(
+            @Nullable StoredRecord held,
+            StoredRecord next,
+            @Nullable Dot dot,
+            CausalContext effective,
+            @Nullable WriteOffer offer) {
+        StoredRecord record = fanOut.plan(next);
+        if (entry != null && dot != null) {
             entry.minted(dot, effective, overwrite());
         }
         local.work().written(hash, record.object().valueBytes(), 1);
         WriteBatch batch = new WriteBatch();
-        if (lone != null) {
+        if (lone != null && dot != null) {
             local.loneWrites().note(Objects.requireNonNull(firstDot), record, batch);
         }
-        replicate(record, dot, effective, local.marks().commitMarked(hash, replaced, record, batch));
+        replicate(record, dot, effective, offer, local.marks().commitMarked(hash, held, record, batch));
+    }
+
+    /** The request with which another owner gets that object. */
+    PeerRequest.Replicate requestFor(VersionedObject object, boolean conditional) {
+        return new PeerRequest.Replicate(
+                key,
+                object,
+                PeerRequest.Cause.CLIENT,
+                null,
+                PeerRequest.Replicate.NEVER,
+                rowEpoch(),
+                null,
+                asOf,
+                conditional,
+                0,
+                call,
+                offered == null
+                        ? call != PeerRequest.Replicate.NO_CALL && start.overwrite() == Overwrite.AT_ONCE
+                        : offered.overwrites());
     }
 
     /**
@@ -468,22 +649,31 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     }
 
     private void replicate(
-            StoredRecord record, Dot dot, CausalContext effective, CompletionStage<Storage.Durable> durable) {
+            StoredRecord record,
+            @Nullable Dot dot,
+            CausalContext effective,
+            @Nullable WriteOffer offer,
+            CompletionStage<Storage.Durable> durable) {
         VersionedObject object = record.object();
         boolean withAll = command.returnSiblings() && coordinator.sizes.fits(object, key);
-        CausalContext context =
-                withAll ? local.versions().readContext(object) : contextOfAnswer(effective, dot, object);
+        CausalContext context = withAll
+                ? local.versions().readContext(object)
+                : dot == null
+                        ? semantics.contextOfEarlierAttempt(command, object, local.versions())
+                        : contextOfAnswer(effective, dot, object);
         replicated = new SentRecord(
                 dot,
                 context,
-                withAll ? object : command.returnSiblings() ? itselfAlone(object, dot, context) : null,
+                withAll ? object : command.returnSiblings() ? itselfAlone(object, context) : null,
                 semantics.numberIn(record),
                 semantics.numberExpiryMillis(command, record),
                 semantics.isIncomplete(followUp, object));
         enter(WritePhase.REPLICATING);
-        fanOut.start(object, asOf, tally != null);
+        PeerRequest.Replicate request = requestFor(object, tally != null);
+        local.calls().stored(request);
+        fanOut.start(request, offer);
         Runnable heldHere = () -> {
-            if (tally != null) {
+            if (tally != null && dot != null) {
                 heard(fanOut.ownPosition(), local.contest(key, hash, object, List.of(dot)));
             }
             fanOut.heldHere();
@@ -509,7 +699,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
 
     @Override
     public void heard(int position, Contest contest) {
-        missedMark |= contest == Contest.CONTESTED && observed == null && semantics.needsAllMarks(command);
+        missedMark |= contest == Contest.CONTESTED
+                && !ring.allows(Feature.OFFERS)
+                && observed == null
+                && semantics.needsAllMarks(command);
         // A condition is judged by the whole row, a plain write by the owners that count for its quorum.
         if (tally != null && (!plain || fanOut.quorum().counts(position))) {
             tally.add(position, contest);
@@ -587,7 +780,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                     new Rewrites.FirstCopy(
                             command.withExpiry(expirySeconds),
                             hash,
-                            written.dot(),
+                            Objects.requireNonNull(written.dot()),
                             asOf,
                             deadlineNanos,
                             entry,
@@ -609,21 +802,25 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     }
 
     private void expire() {
-        finish(
-                replicated == null
-                        ? neverBegan("the deadline passed before the write began")
-                        : Result.failed(quorumNotMet()));
+        if (offered != null && phase == WritePhase.OFFERING) {
+            refused(offered.unanswered());
+        } else {
+            finish(
+                    replicated == null
+                            ? neverBegan("the deadline passed before the write began")
+                            : Result.failed(quorumNotMet()));
+        }
     }
 
     /**
      * If one answer cannot carry all siblings, the client gets only the value that it wrote; its context covers no
      * other.
      */
-    private static VersionedObject itselfAlone(VersionedObject object, Dot dot, CausalContext context) {
+    private static VersionedObject itselfAlone(VersionedObject object, CausalContext context) {
         return VersionedObject.of(
                 context,
                 object.siblings().stream()
-                        .filter(sibling -> sibling.dot().equals(dot))
+                        .filter(sibling -> context.covers(sibling.dot()))
                         .toList());
     }
 
@@ -634,7 +831,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
                 : Result.failed(Failure.of(Failure.Kind.OVERLOADED).with("cause", cause));
     }
 
-    private Failure quorumNotMet() {
+    Failure quorumNotMet() {
         WriteQuorum quorum = fanOut.quorum();
         Failure failure = Failure.of(Failure.Kind.QUORUM_NOT_MET)
                 .with("required", command.w())
@@ -650,10 +847,21 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     }
 
     private void finish(Result<WriteAnswer> result) {
-        if (!isFinished()) {
-            end();
-            done.accept(result);
+        if (isFinished()) {
+            return;
         }
+        boolean inDoubt = offered != null && offered.giveUp();
+        if (inDoubt && entry != null) {
+            entry.leftInDoubt();
+        }
+        Failure failure = result instanceof Result.Failed<WriteAnswer> failed ? failed.failure() : null;
+        // Another owner may hold the write, whatever has kept this node from storing it.
+        boolean denies = failure != null && failure.kind().nothingWritten() && (inDoubt || phase == WritePhase.STORING);
+        end();
+        done.accept(
+                failure != null && denies
+                        ? Result.failed(new Failure(Failure.Kind.QUORUM_NOT_MET, failure.details()))
+                        : result);
     }
 
     private void end() {

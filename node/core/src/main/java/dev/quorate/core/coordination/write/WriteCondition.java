@@ -10,6 +10,7 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
@@ -54,16 +55,19 @@ record WriteCondition(LocalReplica local, ReadCoordinator reads) {
         return failure == null ? Result.of(local.versions().readContext(object)) : Result.failed(failure);
     }
 
-    private static Result<CausalContext> unread(WriteCommand command, Failure failure) {
-        if (command.ifAbsent()) {
-            // Such a write needs only its W, as below level 3. Its report still tells whether it is alone.
+    private Result<CausalContext> unread(WriteCommand command, Failure failure) {
+        if (command.ifAbsent() && !local.node().ring().state().allows(Feature.MAJORITY_REMOVALS)) {
+            // Such a write needs only its W. Its report still tells whether it is alone.
             return Result.of(CausalContext.EMPTY);
         }
         return Result.failed(
                 failure.kind().nothingWritten()
                         ? failure
                         : new Failure(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE, failure.details())
-                                .with("cause", "too few owners answered to check if_current"));
+                                .with(
+                                        "cause",
+                                        "too few owners answered to check "
+                                                + (command.ifAbsent() ? "if_absent" : "if_current")));
     }
 
     /**

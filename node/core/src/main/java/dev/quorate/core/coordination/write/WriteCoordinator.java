@@ -13,6 +13,8 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -20,6 +22,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates puts and deletes of keys that this node owns, or for which it is a fallback because no owner is
- * reachable. It mints the dot in its own record, sends the merged record to the other owners while its own log syncs
+ * reachable. It builds the next record from its own, sends it to the other owners while its own log syncs
  * it, and answers when W nodes have stored it durably. A retried write finds its first attempt. Confined to the event
  * loop.
  */
@@ -48,6 +51,9 @@ public final class WriteCoordinator {
     final SemanticsByType semantics;
     final WriteCondition conditions;
     final SizeRefusals refusals;
+    final OpenOffers offers;
+    final CallWitness witness;
+    final OfferMetrics offerMetrics;
 
     private final NodeContext node;
     private final RequestLedger ledger;
@@ -85,7 +91,10 @@ public final class WriteCoordinator {
         this.refusals = new SizeRefusals(metrics);
         this.rewrites = new Rewrites(this, local, reads);
         this.removalReads = new RemovalReads(local, reads);
-        this.semantics = new SemanticsByType(local, mint, sizes, conditions, refusals);
+        this.offers = new OpenOffers(local, mint);
+        this.witness = new CallWitness(local, replicaSide, offers, mint);
+        this.offerMetrics = OfferMetrics.of(metrics);
+        this.semantics = new SemanticsByType(local, mint, sizes, conditions, refusals, offers);
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
@@ -98,7 +107,7 @@ public final class WriteCoordinator {
         }
         KeyHash id = ledger.idOf(command, hash);
         RequestLedger.KnownWrite known = ledger.find(id, local.nowSeconds());
-        if (known == null || known.wasReadBy(command)) {
+        if (known == null || known.wasReadBy(command) || known.isLeftInDoubtBefore(command)) {
             RequestLedger.KnownWrite entry = ledger.open(id, command);
             new WriteAttempt(this, start, command, hash, timeout, entry, closing(entry, done)).begin();
             return;
@@ -145,6 +154,23 @@ public final class WriteCoordinator {
                         .begin();
             }
         }
+    }
+
+    /** Answers the question of a repetition that another node coordinates. */
+    public void findCall(PeerRequest.FindCall question, KeyHash hash, Consumer<PeerReply> answer) {
+        witness.answer(question, hash, answer);
+    }
+
+    /** Whether the node is reachable, and has not stopped answering either. */
+    boolean answers(NodeId other) {
+        return other.equals(node.self())
+                || node.reachable(other) && !node.peers().isQuiet(other);
+    }
+
+    /** Merges two records, of which either may be absent. */
+    @Nullable
+    VersionedObject merge(@Nullable VersionedObject one, @Nullable VersionedObject other) {
+        return one == null ? other : other == null ? one : local.versions().merge(one, other);
     }
 
     private Consumer<Result<WriteAnswer>> closing(RequestLedger.KnownWrite entry, Consumer<Result<WriteAnswer>> done) {

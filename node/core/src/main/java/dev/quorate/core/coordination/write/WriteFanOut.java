@@ -264,7 +264,7 @@ final class WriteFanOut {
         coordinator.fallbackTimer.forget(this);
         enterPresentPhase();
 
-        send(Objects.requireNonNull(sent).underRow(rowEpoch));
+        send(Objects.requireNonNull(sent).underRow(rowEpoch), null);
         if (durableHere) {
             countOwnCopy();
         }
@@ -272,12 +272,22 @@ final class WriteFanOut {
 
     /** Sends the object. Peers first, before this node's own sync: their network and disk time overlaps with ours. */
     void start(VersionedObject written, long asOf, boolean conditional) {
-        Check.state(sent == null, "a write is sent once");
         followPhaseBeforeSending();
-        send(PeerRequest.Replicate.toOwner(key, written, rowEpoch, asOf, conditional));
+        start(PeerRequest.Replicate.toOwner(key, written, rowEpoch, asOf, conditional), null);
     }
 
-    private void send(PeerRequest.Replicate request) {
+    /** @param offer its owners have the write already, and their answers count; null if the write was not offered */
+    void start(PeerRequest.Replicate request, @Nullable WriteOffer offer) {
+        Check.state(sent == null, "a write is sent once");
+        followPhaseBeforeSending();
+        send(request.rowEpoch() == rowEpoch ? request : request.underRow(rowEpoch), otherPhase ? null : offer);
+    }
+
+    long rowEpoch() {
+        return rowEpoch;
+    }
+
+    private void send(PeerRequest.Replicate request, @Nullable WriteOffer offer) {
         sent = request;
         Duration left = left();
         // A majority judges plain and conditional writes, and a write with W=1 should not stay on one disk for longer.
@@ -285,10 +295,11 @@ final class WriteFanOut {
         // A joint quorum needs certain owners (rules.md H1).
         boolean mayDefer = owns() && ownership.raiseOf(key) == null && left.compareTo(LEAST_TIME_TO_DEFER) >= 0;
         spare = mayDefer ? coordinator.reads.spareOwners(key, owners, needed) : 0;
+        spare = spare == 0 || offer == null ? spare : spareBeside(offer);
         boolean waits = false;
         for (Position position : positions()) {
             if (position.index != ownPosition) {
-                position.start(request, left);
+                position.start(request, left, offer == null ? null : offer.callTo(position.owner()));
                 waits |= position.awaited.includes(Awaited.OWNER);
             }
         }
@@ -296,6 +307,19 @@ final class WriteFanOut {
         if (canBeReplaced && waits && !over) {
             coordinator.fallbackTimer.watch(this);
         }
+    }
+
+    /** The order of the owners may have changed since the offer. Each spare owner that has got it frees one of the needed ones. */
+    private int spareBeside(WriteOffer offer) {
+        int without = 0;
+        for (int position = 0; position < owners.size(); position++) {
+            without |= position != ownPosition && offer.callTo(owners.get(position)) == null ? 1 << position : 0;
+        }
+        int chosen = spare & without;
+        while (Integer.bitCount(chosen) < Integer.bitCount(spare) && chosen != without) {
+            chosen |= Integer.highestOneBit(without & ~chosen);
+        }
+        return chosen;
     }
 
     /** The needed owners have not all stored the write, or cannot tell whether it is alone. */
@@ -435,6 +459,7 @@ final class WriteFanOut {
         private HintState hint = HintState.NONE;
         private @Nullable NodeId plannedFallback;
         private boolean askedUnderNewRow;
+        private boolean awaitsOffer;
 
         Position(int index) {
             this.index = index;
@@ -469,12 +494,16 @@ final class WriteFanOut {
             return hinted;
         }
 
-        void start(PeerRequest.Replicate request, Duration left) {
+        void start(PeerRequest.Replicate request, Duration left, WriteOffer.@Nullable Call offered) {
             NodeId fallback = plannedFallback;
             if (fallback != null) {
                 listener.heard(index, Contest.UNKNOWN);
                 tell(quorum.ownerFailed(index));
                 ask(fallback);
+            } else if (ownerReachable && offered != null) {
+                awaited = awaited.and(Awaited.OWNER);
+                awaitsOffer = true;
+                offered.passTo(this);
             } else if (ownerReachable) {
                 askOwner(request, left, (spare & 1 << index) != 0);
             } else {
@@ -498,6 +527,11 @@ final class WriteFanOut {
                 listener.replicaEnded(owner(), true);
                 listener.heard(index, stored.contest());
                 tell(quorum.acknowledged(index, owner(), true));
+            } else if (awaitsOffer) {
+                // The copy is settled by now, so the reasons against its offer no longer hold.
+                awaitsOffer = false;
+                hurrySpareOwners();
+                askOwner(Objects.requireNonNull(sent), left(), false);
             } else if (!askUnderNewRow(owner(), reply)) {
                 ownerFailed(reply.refusal() != PeerReply.Refusal.NOT_OWNER);
             }

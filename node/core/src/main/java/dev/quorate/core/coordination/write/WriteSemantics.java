@@ -7,6 +7,7 @@ import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ interface WriteSemantics {
         void refused(Failure failure);
     }
 
-    /** What {@link Rewrites} does for a plain write that was not alone. */
+    /** Below the level of offers, what {@link Rewrites} does for a plain write that was not alone. */
     enum FollowUp {
         /** The owners are not asked. */
         NONE,
@@ -43,10 +44,35 @@ interface WriteSemantics {
 
     /**
      * Whether the write is plain: it must replace every write that was acknowledged before it began, including those
-     * that this node has missed. The owners then say whether they hold another sibling, and {@link Rewrites} follows up.
+     * that this node has missed. An {@link OfferedWrite} sees to that, or {@link Rewrites} below the level of offers.
      */
     default boolean isPlain(WriteCommand command, Bucket.BlindWrites policy) {
         return false;
+    }
+
+    /** Whether the write is offered to a second owner before it is stored, if its W is a majority (rules.md O8). */
+    default boolean isOffered(WriteCommand command, Bucket.BlindWrites policy) {
+        return isPlain(command, policy);
+    }
+
+    /** Whether the write removes what its caller has not named by a context. It then needs the records of a majority (rules.md O15). */
+    default boolean removesUnnamed(WriteCommand command, Bucket.BlindWrites policy) {
+        return readsFirst(command);
+    }
+
+    /** Whether a write that removes nothing is refused too if no majority can be read. */
+    default boolean needsMajority(WriteCommand command) {
+        return false;
+    }
+
+    /** Whether a write that is marked as a retry may be a first attempt whose caller has passed an empty context. It must replace nothing. */
+    default boolean mayMeanEmptyContext(WriteCommand command) {
+        return false;
+    }
+
+    /** The context with which a repetition is answered if that record has an earlier attempt, whose dot is not known. */
+    default CausalContext contextOfEarlierAttempt(WriteCommand command, VersionedObject stored, VersionRules versions) {
+        return versions.readContext(stored);
     }
 
     /**

@@ -114,7 +114,7 @@ public final class FollowingTransport implements PeerTransport {
 
     /** An answer that came to the first loop. The peer's time must be known before it (clocks.md Z6). */
     void answered(NodeId peer, long connection, long taggedId, PeerReply reply, long clusterMillis) {
-        long operationId = endRelayed(peer, taggedId);
+        long operationId = reply.isLast() ? endRelayed(peer, taggedId) : idOf(taggedId);
         countAnswer(peer, reply);
         own.events().onTime(clusterMillis);
         own.events().onPeerReply(peer, connection, operationId, reply);
@@ -127,12 +127,16 @@ public final class FollowingTransport implements PeerTransport {
 
     /** Returns the id by which core knows the request. */
     private long endRelayed(NodeId peer, long taggedId) {
-        long operationId = taggedId & (1L << ID_BITS) - 1;
+        long operationId = idOf(taggedId);
         Route route = routes.get(peer);
         if (route != null) {
             route.relayed.remove(operationId);
         }
         return operationId;
+    }
+
+    private static long idOf(long taggedId) {
+        return taggedId & (1L << ID_BITS) - 1;
     }
 
     /** The loop that waits for the answer. */

@@ -73,6 +73,8 @@ final class PeerCodec {
         PeerOperation.Builder operation = PeerOperation.newBuilder();
         if (request instanceof PeerRequest.Inspect inspect) {
             operation.setInspect(Inspect.newBuilder().setKey(key(inspect.key())));
+        } else if (request instanceof PeerRequest.FindCall question) {
+            operation.setFindCall(CallCodec.encode(question));
         } else if (request instanceof PeerRequest.ForwardGet forward) {
             operation.setForwardGet(forwardGet(forward.command())
                     .setRowEpoch(forward.rowEpoch())
@@ -140,6 +142,7 @@ final class PeerCodec {
             case REPLICATE, READ, VOTE ->
                 throw new IllegalStateException(operation.getOpCase() + " has its own fields");
             case INSPECT -> new PeerRequest.Inspect(key(operation.getInspect().getKey()));
+            case FIND_CALL -> CallCodec.decode(operation.getFindCall());
             case FORWARD_GET -> {
                 ForwardGet get = operation.getForwardGet();
                 yield new PeerRequest.ForwardGet(
@@ -220,6 +223,8 @@ final class PeerCodec {
             }
             inspected.hintedFor().forEach(owner -> message.addHintedFor(owner.number()));
             answer.setInspected(message);
+        } else if (reply instanceof PeerReply.CallFound found) {
+            answer.setCallFound(CallCodec.encode(found));
         } else if (reply instanceof PeerReply.ForwardedGet get) {
             Forwarded forwarded =
                     get.result().match(read -> forwarded(read, get.lineage()), failure -> forwarded(failure, false));
@@ -279,7 +284,7 @@ final class PeerCodec {
 
     static PeerReply reply(PeerAnswer answer) {
         return switch (answer.getAnswerCase()) {
-            case REPLICATED, READ, VOTED ->
+            case REPLICATED, OFFERED, READ, VOTED ->
                 throw new IllegalStateException(answer.getAnswerCase() + " has its own fields");
             case SPANS_VOUCHED -> LifecycleCodec.reply(answer.getSpansVouched());
             case VOUCHED -> LifecycleCodec.reply(answer.getVouched());
@@ -296,6 +301,7 @@ final class PeerCodec {
                                 ? object(answer.getInspected().getObject())
                                 : null,
                         nodes(answer.getInspected().getHintedForList()));
+            case CALL_FOUND -> CallCodec.decode(answer.getCallFound());
             case REFUSED -> new PeerReply.Refused(refusal(answer.getRefused()));
             case FORWARDED -> forwarded(answer.getForwarded());
             case STEP_TAKEN -> {

@@ -404,7 +404,6 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
 
     private void answered(List<WireAnswer> answers) {
         answeredAtNanos = transport.context.clock().nanos();
-        connector.answered(answers.size());
         for (WireAnswer answer : answers) {
             PeerReply reply;
             try {
@@ -414,7 +413,11 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
                 if (transport.logLimits.permits(peer.toString())) {
                     LOG.warn("{} sent an answer that cannot be decoded: {}", peer, unreadable.getMessage());
                 }
+                connector.answered();
                 continue;
+            }
+            if (reply.isLast()) {
+                connector.answered();
             }
             peer.answered(number, answer.id(), reply);
         }

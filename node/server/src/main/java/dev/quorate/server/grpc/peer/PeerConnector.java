@@ -282,8 +282,8 @@ final class PeerConnector {
         return sent;
     }
 
-    void answered(int answers) {
-        unanswered -= answers;
+    void answered() {
+        unanswered--;
     }
 
     /** Also true if the peer will never answer a request, as when its outcome is unknown. */

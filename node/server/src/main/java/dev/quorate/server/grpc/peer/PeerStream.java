@@ -500,7 +500,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
 
         @Override
         public void accept(PeerReply reply) {
-            if (leave()) {
+            if (reply.isLast() ? leave() : !over) {
                 WireAnswer answer = new WireAnswer(id, reply);
                 boolean tooLarge = answer.size() > largestOperation;
                 if (tooLarge) {

@@ -14,7 +14,7 @@ import dev.quorate.server.grpc.wire.FieldReader;
 import dev.quorate.server.grpc.wire.FieldWriter;
 import java.io.IOException;
 
-/** A {@link Replicate} on the wire. */
+/** A {@link Replicate} on the wire, which may be an offer. */
 final class ReplicateFields extends KeyedFields {
     private Bytes object = Bytes.EMPTY;
     private int cause;
@@ -24,6 +24,10 @@ final class ReplicateFields extends KeyedFields {
     private long asOf;
     private boolean conditional;
     private int changedSeconds;
+    private long call;
+    private boolean overwrites;
+    private int offeredAttempt;
+    private int offerAgeMillis;
 
     ReplicateFields() {}
 
@@ -43,6 +47,14 @@ final class ReplicateFields extends KeyedFields {
         asOf = request.asOf();
         conditional = request.conditional();
         changedSeconds = request.changedSeconds();
+        call = request.call();
+        overwrites = request.overwrites();
+    }
+
+    ReplicateFields(PeerRequest.Offer offer) {
+        this(offer.write());
+        offeredAttempt = offer.attempt();
+        offerAgeMillis = offer.ageMillis();
     }
 
     @Override
@@ -61,6 +73,10 @@ final class ReplicateFields extends KeyedFields {
         out.fixed64(Replicate.AS_OF_FIELD_NUMBER, asOf);
         out.bool(Replicate.CONDITIONAL_FIELD_NUMBER, conditional);
         out.uint32(Replicate.CHANGED_SECONDS_FIELD_NUMBER, changedSeconds);
+        out.fixed64(Replicate.CALL_FIELD_NUMBER, call);
+        out.bool(Replicate.OVERWRITES_FIELD_NUMBER, overwrites);
+        out.uint32(Replicate.OFFERED_ATTEMPT_FIELD_NUMBER, offeredAttempt);
+        out.uint32(Replicate.OFFER_AGE_MILLIS_FIELD_NUMBER, offerAgeMillis);
         writeHandover(out, Replicate.HANDOVER_FIELD_NUMBER);
     }
 
@@ -77,6 +93,10 @@ final class ReplicateFields extends KeyedFields {
                 case Replicate.AS_OF_FIELD_NUMBER | FIXED64 -> asOf = in.fixed64();
                 case Replicate.CONDITIONAL_FIELD_NUMBER | VARINT -> conditional = in.bool();
                 case Replicate.CHANGED_SECONDS_FIELD_NUMBER | VARINT -> changedSeconds = in.int32();
+                case Replicate.CALL_FIELD_NUMBER | FIXED64 -> call = in.fixed64();
+                case Replicate.OVERWRITES_FIELD_NUMBER | VARINT -> overwrites = in.bool();
+                case Replicate.OFFERED_ATTEMPT_FIELD_NUMBER | VARINT -> offeredAttempt = in.int32();
+                case Replicate.OFFER_AGE_MILLIS_FIELD_NUMBER | VARINT -> offerAgeMillis = in.int32();
                 case Replicate.HANDOVER_FIELD_NUMBER | DELIMITED -> mergeHandover(in);
                 default -> in.skip();
             }
@@ -93,7 +113,7 @@ final class ReplicateFields extends KeyedFields {
             case ReplicateCause.REPLICATE_CAUSE_LINK_VALUE -> PeerRequest.Cause.LINK;
             default -> throw new IllegalArgumentException("an object sent for no known cause");
         };
-        return new PeerRequest.Replicate(
+        PeerRequest.Replicate write = new PeerRequest.Replicate(
                 key(),
                 VersionedObject.decode(object),
                 known,
@@ -103,6 +123,12 @@ final class ReplicateFields extends KeyedFields {
                 handover(),
                 asOf,
                 conditional,
-                PeerCodec.notNegative(changedSeconds));
+                PeerCodec.notNegative(changedSeconds),
+                call,
+                overwrites);
+        return offeredAttempt == 0
+                ? write
+                : new PeerRequest.Offer(
+                        write, PeerCodec.notNegative(offeredAttempt), PeerCodec.notNegative(offerAgeMillis));
     }
 }

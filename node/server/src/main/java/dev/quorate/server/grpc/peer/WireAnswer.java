@@ -25,6 +25,8 @@ final class WireAnswer extends WireMessage {
             frequent = new ReadReplyFields(read);
         } else if (reply instanceof PeerReply.Replicated stored) {
             frequent = new ReplicatedFields(stored);
+        } else if (reply instanceof PeerReply.Offered offered) {
+            frequent = new OfferedFields(offered);
         } else if (reply instanceof PeerReply.VoteCast vote) {
             frequent = new VotedFields(vote);
         } else {
@@ -42,6 +44,8 @@ final class WireAnswer extends WireMessage {
                     frequent = in.mergeInto(frequent instanceof ReadReplyFields same ? same : new ReadReplyFields());
                 case PeerAnswer.REPLICATED_FIELD_NUMBER | DELIMITED ->
                     frequent = in.mergeInto(frequent instanceof ReplicatedFields same ? same : new ReplicatedFields());
+                case PeerAnswer.OFFERED_FIELD_NUMBER | DELIMITED ->
+                    frequent = in.mergeInto(frequent instanceof OfferedFields same ? same : new OfferedFields());
                 case PeerAnswer.VOTED_FIELD_NUMBER | DELIMITED ->
                     frequent = in.mergeInto(frequent instanceof VotedFields same ? same : new VotedFields());
                 default -> {

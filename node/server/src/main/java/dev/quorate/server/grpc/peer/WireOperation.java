@@ -40,6 +40,8 @@ final class WireOperation extends WireMessage {
             frequent = new ReadFields(read);
         } else if (request instanceof PeerRequest.Replicate replicate) {
             frequent = new ReplicateFields(replicate);
+        } else if (request instanceof PeerRequest.Offer offer) {
+            frequent = new ReplicateFields(offer);
         } else if (request instanceof PeerRequest.Vote vote) {
             frequent = new VoteFields(vote);
         } else {

@@ -1,0 +1,156 @@
+package dev.quorate.core.replica;
+
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.PeerReply.CallVerdict;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.ReplicaTable;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * The calls of clients whose writes this shard has stored lately, so that a repetition finds its earlier attempt (rules.md O13). A call is named by a
+ * number of 64 bits. Every write appends one, and only repetitions search, so this is a plain log in memory. Confined to the event loop.
+ */
+public final class RecentCalls {
+    /** For a node, at eight bytes each. That is more than half a minute of 100,000 writes a second. */
+    static final int MAX_CALLS = 1 << 22;
+
+    /** The age of a call leaves out the time that its latest attempt was on its way. */
+    static final long TRANSIT_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final int CHUNK_CALLS = 256;
+    private static final long CHUNK_NANOS = Duration.ofSeconds(1).toNanos();
+    /** A search reaches this far beyond the age of its call. Searching all would hold the loop up after each failure of a busy node. */
+    private static final long SEARCH_MARGIN_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final int VERDICT_BITS = 2;
+    private static final CallVerdict[] VERDICTS = CallVerdict.values();
+
+    private static final class CallChunk {
+        final long[] entries = new long[CHUNK_CALLS];
+        final long firstNanos;
+        final long damagesBefore;
+        final long removalsBefore;
+        long lastNanos;
+        int size;
+
+        CallChunk(long firstNanos, ReplicaTable records) {
+            this.firstNanos = firstNanos;
+            this.damagesBefore = records.damages().count();
+            this.removalsBefore = records.removals().count();
+        }
+    }
+
+    private final NodeContext node;
+    private final ReplicaTable records;
+    private final long keptNanos;
+    private final int maxChunks;
+    private final ArrayDeque<CallChunk> chunks = new ArrayDeque<>();
+    private final Metrics.Counter evicted;
+
+    /** Since then, the log has each call that this process has stored. */
+    private long completeSinceNanos = Long.MIN_VALUE;
+    /** The packed version of the first ring with offers that this process has seen. */
+    private long offersSince = Long.MAX_VALUE;
+
+    RecentCalls(LocalReplica local) {
+        this(local, local.range().share(MAX_CALLS));
+    }
+
+    RecentCalls(LocalReplica local, int maxCalls) {
+        this.node = local.node();
+        this.records = local.records();
+        this.keptNanos = local.config().maxTimeout().toNanos() + TRANSIT_NANOS;
+        this.maxChunks = Math.max(1, maxCalls / CHUNK_CALLS);
+        this.evicted = node.metrics()
+                .counter("recent_calls_evicted_total", "Stored calls forgotten before replication.maxTimeout");
+        if (node.ring().state().allows(Feature.OFFERS)) {
+            offersSince = 0;
+        } else {
+            node.ring().once(Feature.OFFERS, () -> offersSince = node.asOf());
+        }
+    }
+
+    /** @param verdict what to answer for the call from now on; not {@code NOT_STORED} */
+    public void note(long call, CallVerdict verdict) {
+        if (call == PeerRequest.Replicate.NO_CALL) {
+            return;
+        }
+        long nowNanos = node.clock().nanos();
+        CallChunk last = chunks.peekLast();
+        if (last == null || last.size == CHUNK_CALLS || nowNanos - last.firstNanos > CHUNK_NANOS) {
+            trim(nowNanos);
+            last = new CallChunk(nowNanos, records);
+            chunks.add(last);
+        }
+        last.entries[last.size++] = call << VERDICT_BITS | verdict.ordinal();
+        last.lastNanos = nowNanos;
+    }
+
+    private void trim(long nowNanos) {
+        for (CallChunk first = chunks.peek(); first != null; first = chunks.peek()) {
+            boolean needed = nowNanos - first.lastNanos <= keptNanos;
+            if (needed && chunks.size() < maxChunks) {
+                return;
+            }
+            evicted.add(needed ? first.size : 0);
+            completeSinceNanos = Math.max(completeSinceNanos, first.lastNanos);
+            chunks.remove();
+        }
+    }
+
+    /** This shard has committed the write of a client. Below the level of offers a write names no call, and so may be of any. */
+    public void stored(PeerRequest.Replicate write) {
+        note(write.call(), write.overwrites() ? CallVerdict.OVERWROTE : CallVerdict.STORED);
+        if (write.asOf() < offersSince) {
+            completeSinceNanos = node.clock().nanos();
+        }
+    }
+
+    /** The earliest time of the monotonic clock at which a call of that age may have reached a node. */
+    public long beginOf(int ageMillis) {
+        return node.clock().nanos() - ageMillis * 1_000_000L - TRANSIT_NANOS;
+    }
+
+    /** What this process knows of a call that began at that time. */
+    public CallVerdict find(long call, KeyHash hash, long beginNanos) {
+        CallVerdict found = completeSinceNanos < beginNanos ? CallVerdict.NOT_STORED : CallVerdict.UNKNOWN;
+        long name = call << VERDICT_BITS;
+        for (Iterator<CallChunk> newestFirst = chunks.descendingIterator(); newestFirst.hasNext(); ) {
+            CallChunk chunk = newestFirst.next();
+            if (chunk.lastNanos < beginNanos - SEARCH_MARGIN_NANOS) {
+                break;
+            }
+            for (int i = 0; i < chunk.size; i++) {
+                long verdict = chunk.entries[i] ^ name;
+                if (verdict >>> VERDICT_BITS == 0) {
+                    if (VERDICTS[(int) verdict].isStored() && !mayHaveLost(chunk, hash)) {
+                        return VERDICTS[(int) verdict];
+                    }
+                    found = CallVerdict.UNKNOWN;
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Whether the log has any entry of the call. */
+    public boolean mentions(long call) {
+        return chunks.stream()
+                .flatMapToLong(chunk -> Arrays.stream(chunk.entries, 0, chunk.size))
+                .anyMatch(entry -> (entry ^ call << VERDICT_BITS) >>> VERDICT_BITS == 0);
+    }
+
+    /** A record that was damaged or removed since may have been replaced by one without the write. */
+    private boolean mayHaveLost(CallChunk chunk, KeyHash hash) {
+        List<KeyHash> key = List.of(hash);
+        return records.damages().removedSince(chunk.damagesBefore, key).get(0)
+                || records.removals().removedSince(chunk.removalsBefore, key).get(0);
+    }
+}
