@@ -12,6 +12,7 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import java.time.Duration;
 import java.util.List;
@@ -23,13 +24,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No attempt of an acknowledged write of a latest value replaces a later write. */
 class AttemptWindowTest {
-    private final MergingWorld world = new MergingWorld(BucketType.LATEST);
-    private final ManualCluster cluster = world.cluster;
-    private final long startMillis = settle();
+    private MergingWorld world = new MergingWorld(BucketType.LATEST);
+    private ManualCluster cluster = world.cluster;
+    private long startMillis = settle();
 
-    /** The hybrid clocks are ahead after a start. */
+    private void belowTheLevelOfOffers() {
+        world = new MergingWorld(BucketType.LATEST, Feature.OFFERS.level() - 1);
+        cluster = world.cluster;
+        startMillis = settle();
+    }
+
+    /** The hybrid clocks are ahead after a start, and owners cannot tell of earlier calls. */
     private long settle() {
-        cluster.pass(Duration.ofSeconds(30));
+        cluster.pass(Duration.ofSeconds(32));
         return world.replica(world.a).node().clock().wallMillis();
     }
 
@@ -59,6 +66,7 @@ class AttemptWindowTest {
     @ValueSource(strings = "pending")
     @NullSource
     void aLateAttemptWritesNothingAlsoIfItIsForwarded(String value) {
+        belowTheLevelOfOffers();
         pass(600);
         world.wrote(world.b, attempt(2, value));
         world.putAt(world.b, "paid");
@@ -94,6 +102,7 @@ class AttemptWindowTest {
 
     @Test
     void aRetryIsNotAnsweredWithTheResultOfAnEarlierAttempt() {
+        belowTheLevelOfOffers();
         world.wrote(world.a, attempt(1, "v"));
         pass(1_100);
         world.wrote(world.a, attempt(3, "v"));
@@ -103,6 +112,7 @@ class AttemptWindowTest {
 
     @Test
     void aSecondWriteKeepsToTheWindowAndNamesTheTimeThatItNeeds() {
+        belowTheLevelOfOffers();
         putAheadWithoutA("ahead");
 
         Failure missed = world.refused(world.a, attempt(1, "v"));
@@ -113,10 +123,23 @@ class AttemptWindowTest {
         assertThat(world.values()).containsExactly("v");
     }
 
+    @Test
+    void aSecondBuildThatMissesTheWindowWritesNothing() {
+        putAheadWithoutA("ahead");
+
+        Failure missed = world.refused(world.a, attempt(1, "v"));
+        assertThat(missed.kind().nothingWritten()).isTrue();
+        assertThat(world.values()).containsExactly("ahead");
+
+        world.wrote(world.a, attempt(1, "v").within(new AttemptWindow(0, missed.neededMillis() + 500)));
+        assertThat(world.values()).containsExactly("v");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = "ahead")
     @NullSource
     void aWriteThatHasLostIsNotAcknowledgedWhenTheOwnersCannotBeRead(String winner) {
+        belowTheLevelOfOffers();
         putAheadWithoutA(winner);
         world.holdHintsAnd(message -> message.request() instanceof PeerRequest.Read);
 

@@ -144,13 +144,14 @@ class ConditionalWritesTest {
     }
 
     @Test
-    void withoutAReadQuorumIfCurrentIsRefusedAndIfAbsentIsNotAlone() {
+    void withoutAReadQuorumBothConditionsAreRefused() {
         Bytes nothing = ClientCalls.answer(world.get(world.a, 2, null)).contextToken();
         cluster.isolate(world.a.number(), world.d.number());
 
         assertThat(ClientCalls.failure(write(world.a, "one", nothing)).kind())
                 .isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
-        assertThat(contest(write(world.a, "two", Bytes.EMPTY))).isEqualTo(Contest.UNKNOWN);
+        assertThat(ClientCalls.failure(write(world.a, "two", Bytes.EMPTY)).kind())
+                .isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
     }
 
     @Test

@@ -67,7 +67,7 @@ class LatestBucketTest {
                     .isEqualTo(Stream.ofNullable(value).toList());
         }
         assertThat(cluster.nodes().stream()
-                        .mapToLong(node -> node.count("plain_writes_rewritten_total"))
+                        .mapToLong(node -> node.count(n == 3 ? "offers_rebuilt_total" : "reads_coordinated_total"))
                         .sum())
                 .isGreaterThan(Seeds.rounds(100));
     }
@@ -93,7 +93,8 @@ class LatestBucketTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRetryBeatsAFastClockToo(boolean firstAttemptArrived) {
+    void belowTheLevelOfOffersARetryBeatsAFastClockToo(boolean firstAttemptArrived) {
+        MergingWorld world = new MergingWorld(BucketType.LATEST, Feature.OFFERS.level() - 1);
         world.cluster.node(world.a).clockAhead = HOUR;
         world.without(world.c, () -> world.putAt(world.a, "old"));
         if (firstAttemptArrived) {

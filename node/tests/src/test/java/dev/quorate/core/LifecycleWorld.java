@@ -62,6 +62,10 @@ class LifecycleWorld {
         this(Bucket.DEFAULT_NAME, QUICK);
     }
 
+    LifecycleWorld(String bucket, int level) {
+        this(bucket, QUICK, bucket(SESSIONS, 3, 3, (int) LONGEST_LIFE.toSeconds()), level);
+    }
+
     LifecycleWorld(String bucket, LifecycleConfig times) {
         this(bucket, times, bucket(SESSIONS, 3, 3, (int) LONGEST_LIFE.toSeconds()));
     }

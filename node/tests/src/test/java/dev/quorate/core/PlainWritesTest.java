@@ -16,6 +16,7 @@ import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.simulation.world.SimMessage;
@@ -26,9 +27,11 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Rules O1 to O6, step by step. */
+/** Rules O1 to O6, step by step, at the last level without offers. */
 class PlainWritesTest {
-    private final LifecycleWorld world = new LifecycleWorld();
+    private static final int LEVEL = Feature.OFFERS.level() - 1;
+
+    private final LifecycleWorld world = new LifecycleWorld(Bucket.DEFAULT_NAME, LEVEL);
     private final ManualCluster cluster = world.cluster;
     private final List<SimMessage> heldReads = new ArrayList<>();
 
@@ -191,7 +194,7 @@ class PlainWritesTest {
 
     @Test
     void theReadWaitsForNoRepairInABucketWhoseReadsDo() {
-        LifecycleWorld careful = new LifecycleWorld(ManualCluster.CAREFUL, LifecycleWorld.QUICK);
+        LifecycleWorld careful = new LifecycleWorld(ManualCluster.CAREFUL, LEVEL);
         careful.without(careful.b, () -> careful.put("old", null));
 
         assertThat(overwrite(
