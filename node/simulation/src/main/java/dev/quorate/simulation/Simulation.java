@@ -89,6 +89,12 @@ public final class Simulation {
         situations.add(Situation.BOOT_RENEWED, metrics.total("boot_renewals_total"));
         situations.add(Situation.REWRITTEN, metrics.total("plain_writes_rewritten_total"));
         situations.add(Situation.NOT_REWRITTEN, metrics.total("plain_writes_unconfirmed_total"));
+        situations.add(Situation.OFFER_HEDGED, metrics.total("offers_hedged_total"));
+        situations.add(Situation.OFFER_REBUILT, metrics.total("offers_rebuilt_total"));
+        situations.add(Situation.OFFER_GIVEN_UP, metrics.total("offers_given_up_total"));
+        situations.add(Situation.OFFER_WITHOUT_PARTNER, metrics.total("offers_without_partner_total"));
+        situations.add(Situation.REPETITION_FOUND, metrics.total("repetitions_found_total"));
+        situations.add(Situation.REPETITION_IN_DOUBT, metrics.total("repetitions_in_doubt_total"));
         situations.add(Situation.FORWARDED, metrics.total("forwarded_total"));
         situations.add(Situation.DAMAGED_RECORD_MET, metrics.total("records_damaged_total"));
         situations.add(Situation.DAMAGED_RECORD_RESCUED, metrics.total("records_rescued_total"));

@@ -21,6 +21,7 @@ public final class Checks {
     private final Findings findings;
     private final History history;
     private final DotWitness dots;
+    private final CopyWitness copies;
     private final List<ClusterWitness> witnesses = new ArrayList<>();
 
     public Checks(Fleet fleet) {
@@ -41,10 +42,17 @@ public final class Checks {
                 new KeyHasher(shared.hashSeed()),
                 new ContextToken(shared.clusterKey()),
                 findings);
+        this.copies = new CopyWitness(findings);
         LifecycleWitness lifecycle = new LifecycleWitness(clusters, findings, this::erased);
         for (SimCluster cluster : clusters) {
             ClusterWitness witness = new ClusterWitness(
-                    fleet, cluster, history, dots, lifecycle, clusters.size() == 1 ? findings : findings.in(cluster));
+                    fleet,
+                    cluster,
+                    history,
+                    dots,
+                    copies,
+                    lifecycle,
+                    clusters.size() == 1 ? findings : findings.in(cluster));
             witnesses.add(witness);
             cluster.observe(witness);
         }
@@ -78,6 +86,10 @@ public final class Checks {
 
     History history() {
         return history;
+    }
+
+    public CopyWitness copies() {
+        return copies;
     }
 
     DotWitness dots() {

@@ -36,6 +36,8 @@ final class ClusterWitness implements ClusterObserver {
     private final SimMetrics metrics;
     private final Findings findings;
     private final Witness records;
+    private final DotWitness dots;
+    private final CopyWitness copies;
     private final LifecycleWitness lifecycle;
     private final MembershipWitness membership;
     private final LevelWitness levels;
@@ -52,6 +54,7 @@ final class ClusterWitness implements ClusterObserver {
             SimCluster cluster,
             History history,
             DotWitness dots,
+            CopyWitness copies,
             LifecycleWitness lifecycle,
             Findings findings) {
         this.cluster = cluster;
@@ -69,6 +72,8 @@ final class ClusterWitness implements ClusterObserver {
                 cluster.ring(),
                 dots,
                 findings);
+        this.dots = dots;
+        this.copies = copies;
         this.lifecycle = lifecycle;
         this.membership = new MembershipWitness(situations, cluster.ring(), findings);
         this.levels = new LevelWitness(cluster, findings);
@@ -86,6 +91,10 @@ final class ClusterWitness implements ClusterObserver {
 
     Witness records() {
         return records;
+    }
+
+    LevelWitness levels() {
+        return levels;
     }
 
     LinkWitness links() {
@@ -128,6 +137,7 @@ final class ClusterWitness implements ClusterObserver {
         checkLoops(process, witness -> witness.committing(batch));
         lifecycle.committing(cluster, process, batch);
         records.committing(process, batch);
+        copies.committing(batch);
         levels.committing(process.machine(), batch);
         order.committing(process, batch);
         clocks.committing(process);
@@ -143,6 +153,12 @@ final class ClusterWitness implements ClusterObserver {
     @Override
     public void carried(SimMessage message) {
         levels.sent(message);
+        if (message.isRequest()
+                && message.request() instanceof PeerRequest.ForwardWrite forwarded
+                && forwarded.command().attempt() <= 1) {
+            dots.firstAttemptForwarded(
+                    forwarded.command().requestId().utf8(), message.to().number());
+        }
     }
 
     @Override

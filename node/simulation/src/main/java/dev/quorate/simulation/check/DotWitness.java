@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.ContextToken;
@@ -32,18 +33,26 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>I3: nodes hold only values that were written
  *   <li>I4: contexts stay within their limits
- *   <li>I8: a dot names one write for ever, and all attempts at a write at one boot of one node have one dot. Only the first attempt at a plain write may get a second one, before its answer
+ *   <li>I8: a dot names one write for ever, and one boot of one node stores all attempts at a write under one dot. Below level 12, the first attempt at a
+ *       plain write may get a second one before its answer
  *   <li>I15: a node sends its peers nothing that comes from a damaged record
  * </ul>
  */
 final class DotWitness {
-    /** The first commit that contained a dot. */
+    /** The first offer or commit that contained a dot. */
     private static final class Minted {
         private final String key;
         private final Sibling sibling;
         private final @Nullable Write write;
         /** Writes that were replaced at the coordinator, with those that they had replaced. */
         private final BitSet replaced;
+        /** The request that must get no other dot from the same process; empty if there is none. */
+        private String request = "";
+
+        /** The call of an offered delete, which must get no other dot from any node; empty for other writes. */
+        private String call = "";
+
+        private boolean stored;
 
         Minted(String key, Sibling sibling, @Nullable Write write, BitSet replaced) {
             this.key = key;
@@ -72,6 +81,11 @@ final class DotWitness {
     private final Map<String, List<Dot>> dotsOfKey = new TreeMap<>();
     private final Map<Write, Dot> dotOfWrite = new LinkedHashMap<>();
     private final Map<String, Made> madeByRequest = new TreeMap<>();
+    private final Map<String, Dot> storedByCall = new TreeMap<>();
+    // By call and attempt: the dot that was offered last.
+    private final Map<String, Minted> offers = new TreeMap<>();
+    // By request: the machines to which a client or a peer has sent the first attempt.
+    private final Map<String, BitSet> firstAttempts = new TreeMap<>();
 
     DotWitness(
             SimWorld world,
@@ -88,66 +102,160 @@ final class DotWitness {
         this.findings = findings;
     }
 
-    /** Checks I8, and records new dots. */
-    void namesOneWrite(
-            SimProcess process, String key, @Nullable StoredRecord before, StoredRecord after, Sibling sibling) {
-        Minted known = minted.get(sibling.dot());
-        if (known != null) {
-            boolean same = known.key.equals(key)
-                    && known.sibling.kind() == sibling.kind()
-                    && known.sibling.value().equals(sibling.value())
-                    && known.sibling.hybridTime() == sibling.hybridTime();
-            if (!same) {
-                findings.violated(
-                        "I8",
-                        key,
-                        sibling.dot() + " names " + known.key + " " + known.sibling + " and " + sibling + " on "
-                                + process.name());
+    /** A client sends the first attempt at that request to the machine. Without this call, any attempt may replace what its coordinator holds. */
+    void firstAttemptSent(String request, int machine) {
+        firstAttempts.computeIfAbsent(request, first -> new BitSet()).set(machine);
+    }
+
+    void firstAttemptForwarded(String request, int machine) {
+        if (firstAttempts.containsKey(request)) {
+            firstAttemptSent(request, machine);
+        }
+    }
+
+    /** A coordinator offers a write that no node has stored. If it is refused, its dot is never stored. */
+    void offered(SimProcess process, PeerRequest.Offer offer) {
+        Key key = offer.key();
+        VersionedObject object = offer.write().object();
+        for (Sibling sibling : object.siblings()) {
+            if (!minted.containsKey(sibling.dot())) {
+                Minted birth = mint(process, key, sibling, pastOf(key, object), true);
+                if (!sibling.isValue() && offer.write().call() != PeerRequest.Replicate.NO_CALL) {
+                    birth.call = offer.write().call() + " in "
+                            + sibling.dot().actor().cluster();
+                }
+                offers.put(attemptOf(offer), birth);
             }
+        }
+    }
+
+    /** An owner has taken the offer. No record may ever show its dot, if a later write has covered that already. */
+    void taken(PeerRequest.Offer offer) {
+        Minted birth = offers.get(attemptOf(offer));
+        if (birth != null) {
+            stored(birth);
+        }
+    }
+
+    private static String attemptOf(PeerRequest.Offer offer) {
+        return offer.write().call() + "/" + offer.attempt();
+    }
+
+    /**
+     * A node commits a record with that sibling. Checks I8, and records new dots.
+     *
+     * @param withOffers whether the cluster has the level of offers
+     */
+    void namesOneWrite(
+            SimProcess process,
+            @Nullable StoredRecord before,
+            StoredRecord after,
+            Sibling sibling,
+            boolean withOffers) {
+        String key = after.key().bytes().utf8();
+        Minted known = minted.get(sibling.dot());
+        if (known == null) {
+            if (sibling.isValue() && replacedDeletion(before, after)) {
+                situations.happened(Situation.WRITTEN_OVER_A_DELETION);
+            }
+            known = mintedAtCommit(process, after, sibling, replaced(before, after), withOffers);
+        }
+        boolean same = known.key.equals(key)
+                && known.sibling.kind() == sibling.kind()
+                && known.sibling.value().equals(sibling.value())
+                && known.sibling.hybridTime() == sibling.hybridTime();
+        if (!same) {
+            findings.violated(
+                    "I8",
+                    key,
+                    sibling.dot() + " names " + known.key + " " + known.sibling + " and " + sibling + " on "
+                            + process.name());
+        }
+        stored(known);
+    }
+
+    /** The coordinator stores the dot before any other node knows it. */
+    private Minted mintedAtCommit(
+            SimProcess process, StoredRecord after, Sibling sibling, BitSet replaced, boolean withOffers) {
+        Key key = after.key();
+        Write put = putOf(key, sibling);
+        boolean rewrite = after.object().siblingCount() == 1
+                && (put == null ? mayRewriteADelete(after, sibling.dot()) : mayBeRewritten(put, sibling.dot()));
+        // A sole owner lets a repetition replace too, if it has not stored the call.
+        boolean replaces = put == null
+                ? hasOpenPlainDelete(key)
+                : put.replacesUnseen()
+                        && (rewrite
+                                || hadFirstAttempt(process, put)
+                                || withOffers && put.copies.stream().allMatch(copy -> copy.onlyOffered));
+        // At that level, a plain write also replaces the open offers of its coordinator, and what that has read.
+        if (rewrite || replaces && withOffers) {
+            replaced.or(pastOf(key, after.object()));
+        }
+        Minted birth = mint(process, key, sibling, replaced, replaces);
+        if (rewrite && put != null) {
+            put.rewritable = false;
+            birth.request = "";
+        }
+        return birth;
+    }
+
+    private Minted mint(SimProcess process, Key key, Sibling sibling, BitSet replaced, boolean replaces) {
+        String name = key.bytes().utf8();
+        if (sibling.dot().actor().node() != process.identity().number()) {
+            findings.violated("I8", name, process.name() + " has " + sibling + ", which its node never minted");
+        }
+        Write put = putOf(key, sibling);
+        Write copy = put == null ? null : history.copyOf(put);
+        Minted birth = new Minted(name, sibling, copy, replaced);
+        if (put != null && copy != null) {
+            birth.request = put.request();
+            copy.onlyOffered = true;
+            dotOfWrite.put(copy, sibling.dot());
+            if (replaces && !replaced.isEmpty()) {
+                copy.coordinatorHeld(replaced);
+                situations.happened(Situation.BLIND_WRITE_SUPERSEDED);
+            }
+        } else if (sibling.kind() != Sibling.Content.TOMBSTONE) {
+            findings.violated("I3", name, "never written: " + sibling);
+        }
+        minted.put(sibling.dot(), birth);
+        dotsOfKey.computeIfAbsent(name, absent -> new ArrayList<>()).add(sibling.dot());
+        return birth;
+    }
+
+    private void stored(Minted birth) {
+        if (birth.stored) {
             return;
         }
-        BitSet replaced = replaced(before, after);
-        Write write = sibling.isValue() ? history.writeOf(key, MirroredValues.text(sibling)) : null;
-        if (sibling.dot().actor().node() != process.identity().number()) {
-            findings.violated("I8", key, process.name() + " holds " + sibling + ", which its node never committed");
+        birth.stored = true;
+        Dot dot = birth.sibling.dot();
+        if (birth.write != null) {
+            birth.write.onlyOffered = false;
+        } else if (birth.sibling.kind() == Sibling.Content.TOMBSTONE) {
+            history.key(birth.key)
+                    .removedByUnknownDeletes
+                    .put(dot.toString(), new History.Tombstone(world.now(), birth.replaced));
         }
-        if (sibling.isValue() && replacedDeletion(before, after)) {
-            situations.happened(Situation.WRITTEN_OVER_A_DELETION);
+        Dot earlier = birth.call.isEmpty() ? null : storedByCall.put(birth.call, dot);
+        if (earlier != null) {
+            findings.violated("I8", birth.key, "a delete is stored twice: " + earlier + " and " + dot);
         }
-        if (sibling.kind() == Sibling.Content.TOMBSTONE) {
-            if (mayRewriteADelete(after, sibling.dot())) {
-                replaced.or(pastOf(after));
-            }
-            history.key(key).removedByUnknownDeletes.put(sibling.dot().toString(), replaced);
-        } else if (write == null) {
-            findings.violated("I3", key, "never written: " + sibling);
-        } else if (mayBeRewritten(write, sibling.dot())) {
-            replaced.set(write.index);
-            write = history.rewritten(write);
-            dotOfWrite.put(write, sibling.dot());
-            replaced.or(pastOf(after));
-            write.coordinatorHeld(replaced);
-        } else {
-            Dot earlier = dotOfWrite.put(write, sibling.dot());
-            if (earlier != null) {
-                findings.violated("I8", key, write + " has two dots: " + earlier + " and " + sibling.dot());
-            }
-            String request = write.request() + " at " + sibling.dot().actor();
-            Made otherAttempt =
-                    write.request().isEmpty() ? null : madeByRequest.put(request, new Made(sibling.dot(), world.now()));
-            if (otherAttempt != null && world.now() - otherAttempt.at() < REQUESTS_REMEMBERED) {
-                findings.violated(
-                        "I8", key, request + " was written twice: " + otherAttempt.dot() + " and " + sibling.dot());
-            }
-            if (write.replacesUnseen()) {
-                write.coordinatorHeld(replaced);
-                if (!replaced.isEmpty()) {
-                    situations.happened(Situation.BLIND_WRITE_SUPERSEDED);
-                }
-            }
+        String request = birth.request + " at " + dot.actor();
+        Made other = birth.request.isEmpty() ? null : madeByRequest.put(request, new Made(dot, world.now()));
+        if (other != null && world.now() - other.at() < REQUESTS_REMEMBERED) {
+            findings.violated("I8", birth.key, request + " was written twice: " + other.dot() + " and " + dot);
         }
-        minted.put(sibling.dot(), new Minted(key, sibling, write, replaced));
-        dotsOfKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(sibling.dot());
+    }
+
+    private @Nullable Write putOf(Key key, Sibling sibling) {
+        return sibling.isValue() ? history.writeOf(key.bytes().utf8(), MirroredValues.text(sibling)) : null;
+    }
+
+    /** A retry that does not ask the owners first supersedes only what its client had read (rules.md A11). */
+    private boolean hadFirstAttempt(SimProcess process, Write put) {
+        BitSet machines = firstAttempts.get(put.request());
+        return machines == null || machines.get(process.machine());
     }
 
     /** Intervals also span the dots of other keys. Replicas with equal siblings may differ in those, and have nothing to exchange. */
@@ -158,14 +266,22 @@ final class DotWitness {
     }
 
     private boolean mayBeRewritten(Write put, Dot second) {
-        Dot first = dotOfWrite.get(put);
-        return first != null && first.actor().node() == second.actor().node() && put.rewritable;
+        return put.rewritable
+                && put.copies.stream()
+                        .map(dotOfWrite::get)
+                        .anyMatch(first -> first != null
+                                && first.actor().node() == second.actor().node());
+    }
+
+    private boolean hasOpenPlainDelete(Key key) {
+        return history.key(key.bytes().utf8()).writes.stream()
+                .anyMatch(write ->
+                        write.isDelete() && write.replacesUnseen() && write.outcome() == History.Outcome.UNKNOWN);
     }
 
     /** Tombstones have no value by which their write is known. A second one of a delete is alone, and follows another of the same node. */
     private boolean mayRewriteADelete(StoredRecord after, Dot dot) {
-        return after.object().siblingCount() == 1
-                && history.key(after.key().bytes().utf8()).writes.stream()
+        return history.key(after.key().bytes().utf8()).writes.stream()
                         .anyMatch(write -> write.isDelete() && write.rewritable)
                 && deletionIn(
                                 after.key(),
@@ -175,22 +291,31 @@ final class DotWitness {
                         != null;
     }
 
-    /** What a second copy replaces: also writes that its coordinator has only read from other owners. */
-    private BitSet pastOf(StoredRecord rewritten) {
-        List<Write> writes = history.key(rewritten.key().bytes().utf8()).writes;
-        BitSet covered = covered(rewritten.key(), rewritten.object().context());
-        BitSet past = (BitSet) covered.clone();
-        covered.stream().forEach(index -> past.or(writes.get(index).past()));
+    /** What a write replaces that is the only sibling of the object: also writes that its coordinator has only read from other owners. */
+    private BitSet pastOf(Key key, VersionedObject object) {
+        BitSet past = new BitSet();
+        if (object.siblingCount() == 1) {
+            List<Write> writes = history.key(key.bytes().utf8()).writes;
+            BitSet covered = covered(key, object.context());
+            past.or(covered);
+            // An interval may span a refused dot without covering what that was to replace.
+            covered.stream()
+                    .mapToObj(writes::get)
+                    .filter(write -> !write.onlyOffered)
+                    .forEach(write -> past.or(write.past()));
+        }
         return past;
     }
 
-    /** The value of a sibling in an answer, as the history names it: a second copy has a name of its own. */
+    /** The value of a sibling in an answer, as the history names it: each copy has a name of its own. */
     String nameOf(Sibling sibling) {
         String value = sibling.value().utf8();
         Minted birth = minted.get(sibling.dot());
-        Write first = birth == null ? null : history.writeOf(birth.key, value);
-        Write second = first == null ? null : first.secondCopy;
-        return second != null && sibling.dot().equals(dotOfWrite.get(second)) ? second.value() : value;
+        return birth != null
+                        && birth.write != null
+                        && MirroredValues.text(birth.sibling).equals(value)
+                ? birth.write.value()
+                : value;
     }
 
     private static boolean replacedDeletion(@Nullable StoredRecord before, StoredRecord after) {
@@ -297,6 +422,7 @@ final class DotWitness {
         for (Dot dot : dotsOfKey.getOrDefault(key.bytes().utf8(), List.of())) {
             Minted birth = minted.get(dot);
             boolean candidate = birth != null
+                    && birth.stored
                     && birth.sibling.kind() == Sibling.Content.TOMBSTONE
                     && dot.actor().cluster() == cluster
                     && dot.actor().node() == coordinator.number()
@@ -312,9 +438,10 @@ final class DotWitness {
     /** Records that an acknowledged delete explains the values that this dot removed. */
     void accountFor(Key key, Dot dot, Write delete) {
         dotOfWrite.put(delete, dot);
-        BitSet removed = history.key(key.bytes().utf8()).removedByUnknownDeletes.remove(dot.toString());
-        if (removed != null && delete.replacesUnseen()) {
-            delete.coordinatorHeld(removed);
+        History.Tombstone tombstone =
+                history.key(key.bytes().utf8()).removedByUnknownDeletes.remove(dot.toString());
+        if (tombstone != null && delete.replacesUnseen()) {
+            delete.coordinatorHeld(tombstone.removed());
         }
     }
 }

@@ -68,7 +68,7 @@ public final class History {
      *
      * @param seen the writes known from the context that is used; null for a write without one
      * @param w required acknowledgements
-     * @param supersedesHeld whether a write without a context may replace what its coordinator holds; a retry may not
+     * @param supersedesHeld whether a write without a context may replace what its coordinator holds
      */
     public record Intent(
             String key,
@@ -78,7 +78,7 @@ public final class History {
             int w,
             boolean supersedesHeld) {}
 
-    /** One attempt to write one value. */
+    /** One call that writes one value, or in a white box history one copy of it. */
     public static final class Write {
         final KeyHistory key;
         final int index;
@@ -122,12 +122,14 @@ public final class History {
         @Nullable
         BitSet covered;
 
-        /** White box: whether it is the first attempt at a plain write with a majority as W, and its coordinator has not answered yet. */
+        /** White box: whether it is a plain write below level 12 with a majority as W, whose first attempt has no answer yet. */
         boolean rewritable;
 
-        /** White box: the second copy of a put that was rewritten. */
-        @Nullable
-        Write secondCopy;
+        /** White box: one write for each dot that was minted for this put, beginning with this one. */
+        final List<Write> copies = new ArrayList<>(1);
+
+        /** White box: whether its dot was offered, and no node has stored it. */
+        boolean onlyOffered;
 
         private Write(KeyHistory key, int index, Intent intent, long invoked, Evidence evidence) {
             this.key = key;
@@ -217,6 +219,7 @@ public final class History {
             synchronized (key.history) {
                 outcome = Outcome.NOTHING_WRITTEN;
                 returned = now;
+                copies.stream().filter(copy -> copy != this).forEach(copy -> copy.refused(now));
             }
         }
 
@@ -327,7 +330,9 @@ public final class History {
         BitSet covered;
         /** Whether it is the answer of a single replica, after all had become equal. */
         boolean settled;
-        /** Whether it leaves out some siblings. */
+        /** Whether it answers a repetition whose value was replaced already, and so has a context without that value. */
+        boolean outdated;
+        /** Whether it leaves out some siblings, so that its context covers only its own values. */
         boolean partial;
         /** The number of the cluster that answered a read. */
         int cluster = 1;
@@ -367,7 +372,7 @@ public final class History {
                 writes.or(value.past);
                 uncovered.or(partial ? value.past : value.uncovered);
             }
-            values.forEach(value -> uncovered.set(value.index, value.mayBeFirstCopyIn(this)));
+            values.forEach(value -> uncovered.set(value.index, outdated || value.mayBeFirstCopyIn(this)));
             return new Seen(writes, uncovered);
         }
 
@@ -403,6 +408,9 @@ public final class History {
     /** A replica's copy that was lost, except for {@code survivors}, and restored from {@code consulted} others. */
     record Destroyed(String node, int consulted, long at, BitSet survivors) {}
 
+    /** White box: a stored deletion, and the writes that it removed. */
+    record Tombstone(long storedAt, BitSet removed) {}
+
     /** Everything that concerns one key. */
     static final class KeyHistory {
         final History history;
@@ -414,7 +422,7 @@ public final class History {
         /** What each client saw in its last answer. */
         private final SortedMap<String, BitSet> lastSeen = new TreeMap<>();
         /** White box: values that deletions removed without being explained by an acknowledged delete. */
-        final SortedMap<String, BitSet> removedByUnknownDeletes = new TreeMap<>();
+        final SortedMap<String, Tombstone> removedByUnknownDeletes = new TreeMap<>();
 
         private KeyHistory(History history, String name) {
             this.history = history;
@@ -490,15 +498,18 @@ public final class History {
         return write;
     }
 
-    /** White box: the coordinator has minted a second dot for a put. Only that copy can be acknowledged. */
-    synchronized Write rewritten(Write first) {
-        Write second = invoke(first.intent, first.invoked);
-        second.cluster = first.cluster;
-        second.carried = first.carried;
-        second.storedOnce = false;
-        first.secondCopy = second;
-        first.rewritable = false;
-        return second;
+    /** White box: a coordinator has minted a dot for the put. Returns the write that stands for this dot. */
+    synchronized Write copyOf(Write put) {
+        Write copy = put.copies.isEmpty() ? put : invoke(put.intent, put.invoked);
+        copy.cluster = put.cluster;
+        copy.carried = put.carried;
+        copy.storedOnce = put.storedOnce;
+        copy.sessionPast = put.sessionPast;
+        if (put.outcome == Outcome.NOTHING_WRITTEN) {
+            copy.refused(put.returned);
+        }
+        put.copies.add(copy);
+        return copy;
     }
 
     /** A read returned these values. {@code r} owners answered: as many as required, or fewer with fallbacks. */

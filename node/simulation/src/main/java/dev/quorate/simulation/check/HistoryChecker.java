@@ -56,20 +56,12 @@ public final class HistoryChecker {
 
     private final class OneKey {
         private final KeyHistory key;
-        /** All writes that some delete may have removed. */
-        private final BitSet removable = new BitSet();
 
         OneKey(KeyHistory key) {
             this.key = key;
         }
 
         void check() {
-            for (Write write : key.writes) {
-                if (write.isDelete() && mayHaveHappened(write)) {
-                    removable.or(write.past());
-                }
-            }
-            key.removedByUnknownDeletes.values().forEach(removable::or);
             Map<Integer, Answer> lastByCluster = new TreeMap<>();
             for (Answer answer : key.answers) {
                 valuesWereWritten(answer);
@@ -99,6 +91,22 @@ public final class HistoryChecker {
                     }
                 }
             }
+        }
+
+        /** The writes that a delete may have removed before the answer was given. */
+        private BitSet removableBefore(Answer answer) {
+            BitSet removable = new BitSet();
+            for (Write write : key.writes) {
+                if (write.isDelete() && write.invoked <= answer.returned && mayHaveHappened(write)) {
+                    removable.or(write.past());
+                }
+            }
+            for (History.Tombstone tombstone : key.removedByUnknownDeletes.values()) {
+                if (tombstone.storedAt() <= answer.returned) {
+                    removable.or(tombstone.removed());
+                }
+            }
+            return removable;
         }
 
         /** Whether an unknown write may have been applied; with white box evidence, one without a trace was not. */
@@ -170,7 +178,7 @@ public final class HistoryChecker {
                 unshown.clear(value.index);
                 unshown.andNot(value.past());
             }
-            unshown.andNot(removable);
+            unshown.andNot(removableBefore(answer));
             for (int i = unshown.nextSetBit(0); i >= 0; i = unshown.nextSetBit(i + 1)) {
                 Write hidden = key.writes.get(i);
                 if (hidden.outcome() == Outcome.OK && !hidden.isDelete()) {
@@ -184,7 +192,7 @@ public final class HistoryChecker {
             TreeSet<String> clients = new TreeSet<>();
             int others = 0;
             for (Write write : key.writes) {
-                if (write.invoked > answer.returned || write.isDelete()) {
+                if (write.invoked > answer.returned || write.isDelete() || write.onlyOffered) {
                     continue;
                 }
                 if (write.outcome() == Outcome.OK && write.intent.seen() != null) {
@@ -246,6 +254,7 @@ public final class HistoryChecker {
         /** I6, if reads repair before they answer: later strict reads show everything that an earlier one has shown. */
         private void readsAreMonotonic() {
             for (Answer later : key.answers) {
+                BitSet removable = removableBefore(later);
                 BitSet shown = new BitSet();
                 for (Write value : later.values) {
                     shown.set(value.index);
@@ -294,6 +303,7 @@ public final class HistoryChecker {
 
         /** I5; I12 for deletions; I6 for a client's own writes. */
         private void acknowledgedIsVisible(Answer answer) {
+            BitSet removable = removableBefore(answer);
             BitSet shown = new BitSet();
             for (Write value : answer.values) {
                 shown.set(value.index);
@@ -441,6 +451,7 @@ public final class HistoryChecker {
 
         /** I1. */
         private void nothingIsLost(Answer last) {
+            BitSet removable = removableBefore(last);
             BitSet found = new BitSet();
             BitSet foundAndBefore = new BitSet();
             for (Write value : last.values) {

@@ -10,6 +10,8 @@ import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.simulation.world.AgreedRing;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimMessage;
+import dev.quorate.simulation.world.SimProcess;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -24,11 +26,31 @@ final class LevelWitness {
     private final AgreedRing ring;
     private final SimCluster cluster;
     private final Findings findings;
+    // By machine: the level that all loops of its latest process were last seen to use.
+    private final int[] levels;
 
     LevelWitness(SimCluster cluster, Findings findings) {
         this.ring = cluster.ring();
         this.cluster = cluster;
         this.findings = findings;
+        this.levels = new int[cluster.machineCount() + 1];
+        Arrays.fill(levels, ring.latest().level());
+    }
+
+    /** Whether every node uses a level with that feature, also those that are down or cut off. */
+    boolean allNodesAllow(Feature feature) {
+        boolean all = true;
+        for (int machine = 1; machine < levels.length; machine++) {
+            SimProcess process = cluster.process(machine);
+            if (process != null && levels[machine] < feature.level()) {
+                levels[machine] = process.core().shards().stream()
+                        .mapToInt(shard -> shard.replica().node().ring().state().level())
+                        .min()
+                        .orElseThrow();
+            }
+            all &= levels[machine] >= feature.level() || process == null && !ring.isActive(machine);
+        }
+        return all;
     }
 
     void sent(SimMessage message) {
@@ -73,6 +95,14 @@ final class LevelWitness {
         }
         if (request instanceof PeerRequest.TakeStep && !ring.latest().allows(Feature.TRANSACTIONS)) {
             violated(message.from() + " sent " + request + " below the level of transactions");
+        }
+        boolean ofOffers = request instanceof PeerRequest.Offer
+                || request instanceof PeerRequest.FindCall
+                || request instanceof PeerRequest.Replicate named && named.call() != PeerRequest.Replicate.NO_CALL
+                || request instanceof PeerRequest.ForwardWrite aged
+                        && aged.command().callAgeMillis() != 0;
+        if (ofOffers && !ring.latest().allows(Feature.OFFERS)) {
+            violated(message.from() + " sent " + request + " below the level of offers");
         }
         if (localQuorum && !ring.latest().allows(Feature.LOCAL_QUORUM)) {
             violated(message.from() + " forwarded a local quorum at level "

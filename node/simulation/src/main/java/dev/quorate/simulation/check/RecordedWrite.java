@@ -6,6 +6,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 import dev.quorate.simulation.check.History.Answer;
@@ -15,14 +16,14 @@ import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Situations;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enters the attempts at one write of the default bucket into the history, with the evidence of the witnesses. Each
- * attempt writes its own value, so that the checker sees which of them a reader got.
+ * Enters one write of the default bucket into the history, with the evidence of the witnesses. All its attempts carry the
+ * same value, and {@link DotWitness} tells the stored copies apart. Only after a refusal of the first attempt does the client
+ * take a new value, so that the checker sees it if the refused one is read.
  */
 public final class RecordedWrite {
     /** What sets a write apart from a put with the caller's context. */
@@ -39,13 +40,13 @@ public final class RecordedWrite {
 
     /** What all attempts have in common. {@code seen} is null for a write without a context. */
     public record Request(
-            String id, String client, Key key, @Nullable Seen seen, int w, Set<Trait> traits) {
+            String id, String client, Key key, @Nullable Seen seen, int w, long timeoutNanos, Set<Trait> traits) {
         public boolean has(Trait trait) {
             return traits.contains(trait);
         }
     }
 
-    /** The index of the acknowledged attempt among the writes of its key, and what the client has seen by the answer. */
+    /** The index of the acknowledged copy among the writes of its key, and what the client has seen by the answer. */
     public record Acknowledgement(int index, Seen seen) {}
 
     private final SimWorld world;
@@ -56,7 +57,10 @@ public final class RecordedWrite {
     private final SimCluster cluster;
     private final Request request;
     private final Key key;
-    private final List<Write> attempts = new ArrayList<>();
+    private final CopyWitness copies;
+    private final WriteCall call;
+    private Write write;
+    private int attempts;
 
     public RecordedWrite(Checks checks, SimCluster cluster, Request request) {
         this.world = checks.fleet().world();
@@ -67,86 +71,139 @@ public final class RecordedWrite {
         this.cluster = cluster;
         this.request = request;
         this.key = request.key();
+        this.copies = checks.copies();
+        this.call = new WriteCall(
+                checks,
+                cluster,
+                new WriteCall.Terms(key, kind(), request.has(Trait.LOCAL_QUORUM), request.timeoutNanos()));
+        this.write = invoke();
+        write.rewritable = call.isBelowLevel() && kind() != WriteCall.Kind.OTHER;
+        if (request.has(Trait.CARRIED)) {
+            situations.happened(Situation.CONTEXT_CARRIED);
+        } else if (followsAnOpenCall()) {
+            situations.happened(Situation.WRITTEN_BEHIND_AN_OPEN_CALL);
+        }
     }
 
-    public int attempts() {
-        return attempts.size();
+    private WriteCall.Kind kind() {
+        boolean plain = (request.seen() == null || request.has(Trait.CARRIED))
+                && !request.has(Trait.IF_ABSENT)
+                && cluster.setup().blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN;
+        boolean majority = request.has(Trait.LOCAL_QUORUM)
+                || 2 * request.w() > cluster.setup().n();
+        if (!plain || !majority) {
+            return WriteCall.Kind.OTHER;
+        }
+        return request.has(Trait.DELETE) ? WriteCall.Kind.REMOVAL : WriteCall.Kind.PUT;
     }
 
-    /** The client sends another attempt now. Returns the value that a put has to store. */
-    public String attempt() {
-        Write write = history.invoke(
+    private Write invoke() {
+        Write invoked = history.invoke(
                 new History.Intent(
                         key.bytes().utf8(),
                         request.client(),
                         request.has(Trait.DELETE),
                         request.seen(),
                         request.w(),
-                        attempts.isEmpty()),
+                        true),
                 world.now());
-        write.cluster = cluster.number();
-        write.attemptAt(request.id());
-        write.mayBeStoredTwice();
-        attempts.add(write);
+        invoked.cluster = cluster.number();
+        invoked.attemptAt(request.id());
+        if (call.isBelowLevel() || kind() == WriteCall.Kind.OTHER) {
+            invoked.mayBeStoredTwice();
+        }
         if (request.has(Trait.CARRIED)) {
-            write.carriesItsContext();
-            situations.happened(Situation.CONTEXT_CARRIED);
+            invoked.carriesItsContext();
         }
-        write.rewritable = write.replacesUnseen()
-                && !request.has(Trait.IF_ABSENT)
-                && cluster.setup().blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN
-                && (request.has(Trait.LOCAL_QUORUM)
-                        || 2 * request.w() > cluster.setup().n());
         if (request.has(Trait.IN_SESSION)) {
-            history.goesOnFromWhatItsClientSaw(write);
+            history.goesOnFromWhatItsClientSaw(invoked);
         }
-        return write.value();
+        if (!invoked.isDelete()) {
+            copies.watch(key, invoked.value(), call);
+        }
+        return invoked;
     }
 
-    private Write latest() {
-        return attempts.get(attempts.size() - 1);
+    private boolean followsAnOpenCall() {
+        return write.past().stream()
+                .mapToObj(write.key.writes::get)
+                .anyMatch(earlier -> earlier.replacesUnseen()
+                        && earlier.outcome() == History.Outcome.UNKNOWN
+                        && !earlier.onlyOffered
+                        && world.now() - earlier.invoked < request.timeoutNanos());
+    }
+
+    public int attempts() {
+        return attempts;
+    }
+
+    /** What the latest attempt gives as the age of its call. */
+    public int callAgeMillis() {
+        return call.ageMillis();
+    }
+
+    /** The client sends another attempt to that machine now. Returns the value that a put has to store. */
+    public String attempt(int node) {
+        // Each datacenter settles a local quorum by itself, so a repetition in another one may replace values too.
+        if (++attempts == 1 && !request.has(Trait.LOCAL_QUORUM)) {
+            dots.firstAttemptSent(request.id(), node);
+        } else if (write.outcome() == History.Outcome.NOTHING_WRITTEN) {
+            write = invoke();
+        }
+        call.attempt(node);
+        return write.value();
     }
 
     /** A node has answered the latest attempt with a failure. */
     public void failed(Failure failure) {
         // Only this failure can come from another node while the coordinator is still at work.
-        latest().rewritable &= failure.kind() == Failure.Kind.DEADLINE;
+        write.rewritable &= attempts > 1 || failure.kind() == Failure.Kind.DEADLINE;
     }
 
     /** The latest attempt wrote nothing. The outcome of a retry stays unknown, since it may have joined an earlier attempt. */
     public void refused() {
-        if (attempts.size() == 1) {
-            latest().refused(world.now());
+        if (attempts == 1) {
+            write.refused(world.now());
         }
     }
 
-    /** The node has acknowledged the latest attempt. Returns null if the answer covers no attempt, which violates I2. */
+    /** The client makes no further attempt, and has no acknowledgement. */
+    public void gaveUp() {
+        call.end();
+    }
+
+    /** The node has acknowledged the latest attempt. Returns null if the answer fits no stored copy, which violates I2. */
     public @Nullable Acknowledgement acknowledged(int node, ClientAnswer received) {
-        Write asked = latest();
-        asked.rewritable = false;
+        write.rewritable &= attempts > 1;
         Report report = received.report();
+        call.acknowledged(report);
         CausalContext context = dots.open(key, received.contextToken());
-        Write acknowledged = asked.isDelete() ? storedDelete(node, report, context) : storedPut(node, report, context);
+        Write own = write.isDelete() ? storedDelete(node, report, context) : storedPut(node, report, context);
+        // A repetition that finds its earlier attempt gets a context of that value alone, or without it if it has been
+        // replaced since.
+        boolean mayBeFound = attempts > 1
+                && write.replacesUnseen()
+                && cluster.ring().latest().allows(Feature.OFFERS);
+        Write acknowledged = own == null && mayBeFound ? found(node, report) : own;
         if (report.fallbacks() > 0) {
             situations.happened(Situation.WRITE_WITH_STAND_INS);
         }
         if (acknowledged == null) {
             witness.findings()
-                    .violated("I2", key.bytes().utf8(), "the context answered to " + asked + " does not cover it");
+                    .violated("I2", key.bytes().utf8(), "the context answered to " + write + " does not cover it");
             return null;
         }
-        if (attempts.size() == 1) {
-            reported(acknowledged, report, context);
-        }
+        reported(acknowledged, report, mayBeFound ? null : context);
         Answer answer = request.has(Trait.RETURNS_SIBLINGS)
                 ? history.siblings(
                         key.bytes().utf8(),
                         request.client(),
-                        asked.invoked,
+                        write.invoked,
                         world.now(),
                         received.siblings().stream().map(dots::nameOf).toList())
                 : history.ownContext(acknowledged, world.now());
-        answer.partial = received.partial();
+        answer.partial = received.partial() || mayBeFound && !request.has(Trait.RETURNS_SIBLINGS);
+        answer.outdated = own == null && !request.has(Trait.RETURNS_SIBLINGS);
         answer.covered = dots.covered(key, context);
         return new Acknowledgement(acknowledged.index, answer.seen());
     }
@@ -156,67 +213,90 @@ public final class RecordedWrite {
         if (dot == null) {
             return null;
         }
-        dots.accountFor(key, dot, latest());
-        stored(latest(), dot, node, report);
+        dots.accountFor(key, dot, write);
+        stored(write, dot, node, report);
         situations.happened(Situation.DELETE_ACKNOWLEDGED);
-        return latest();
+        return write;
     }
 
     private @Nullable Write storedPut(int node, Report report, CausalContext context) {
         Write acknowledged = null;
-        for (Write sent : attempts) {
-            Write attempt = latestCopy(sent, context);
-            Dot dot = dots.dotOf(attempt);
+        // The last offer of a sloppy put may be stored only within a later write that covers it.
+        List<Write> candidates = storedCopies().isEmpty() && !write.copies.isEmpty()
+                ? List.of(write.copies.get(write.copies.size() - 1))
+                : storedCopies();
+        for (Write copy : candidates) {
+            Dot dot = dots.dotOf(copy);
             if (dot != null && context.covers(dot)) {
                 // A first attempt that a suspended node executes last replaces the later ones, and gives the answer.
-                boolean replaced = acknowledged != null && acknowledged.isAfter(attempt);
-                acknowledged = replaced ? acknowledged : attempt;
-                stored(attempt, dot, node, report);
+                boolean replaced = acknowledged != null && acknowledged.isAfter(copy);
+                acknowledged = replaced ? acknowledged : copy;
+                stored(copy, dot, node, report);
             }
         }
         return acknowledged;
     }
 
-    private Write latestCopy(Write put, CausalContext context) {
-        Write second = put.secondCopy;
-        return second != null && dots.covered(key, context).get(second.index) ? second : put;
+    /** The stored copy that the acknowledging nodes must know. Nothing names the tombstone of a delete, so only I23 judges that. */
+    private @Nullable Write found(int node, Report report) {
+        if (write.isDelete()) {
+            stored(write, null, node, report);
+            return write;
+        }
+        for (Write copy : storedCopies()) {
+            Dot dot = dots.dotOf(copy);
+            if (dot != null && witness.records().mayKnow(report.acknowledged(), key, dot)) {
+                stored(copy, dot, node, report);
+                return copy;
+            }
+        }
+        return null;
     }
 
-    private void stored(Write write, Dot dot, int node, Report report) {
+    private List<Write> storedCopies() {
+        return write.copies.stream().filter(copy -> !copy.onlyOffered).toList();
+    }
+
+    private void stored(Write copy, @Nullable Dot dot, int node, Report report) {
         if (request.has(Trait.LOCAL_QUORUM)) {
             String datacenter = witness.localQuorumAnswered(key, node, report);
-            write.required(report.required());
-            write.localQuorumIn = report.strict() ? datacenter : "";
+            copy.required(report.required());
+            copy.localQuorumIn = report.strict() ? datacenter : "";
         }
         boolean growing = !request.has(Trait.LOCAL_QUORUM) && cluster.leavesToBucket(request.w());
         if (growing) {
-            write.storedByMajority(report.required(), report.strict());
+            copy.storedByMajority(report.required(), report.strict());
         }
-        witness.records().acknowledged(report.acknowledged(), write.required(), key, dot);
-        write.acknowledged(
+        if (dot != null) {
+            witness.records().acknowledged(report.acknowledged(), copy.required(), key, dot);
+        }
+        copy.acknowledged(
                 world.now(),
                 report.acknowledged().stream().map(witness.records()::nameOf).toList());
         if (!growing) {
-            write.acknowledgedByOwners(report.primaries());
+            copy.acknowledgedByOwners(report.primaries());
         }
     }
 
     /** The promise of a plain write ends where that of a strict read of as many owners does. */
-    private void reported(Write write, Report report, CausalContext context) {
-        if (!write.isDelete() && (report.overwrite() == Overwrite.REWRITTEN) != (attempts.get(0).secondCopy != null)) {
+    private void reported(Write copy, Report report, @Nullable CausalContext context) {
+        boolean rewritten = report.overwrite() == Overwrite.REWRITTEN;
+        boolean fitsItsDots =
+                copy.isDelete() || attempts > 1 || rewritten == storedCopies().size() > 1;
+        if (!fitsItsDots) {
             witness.findings()
                     .violated(
                             "I8",
                             key.bytes().utf8(),
-                            write + " reports " + report.overwrite() + ", which does not fit its dots");
+                            copy + " reports " + report.overwrite() + ", which does not fit its dots");
         }
         boolean promised = report.overwrite() != Overwrite.UNKNOWN
                 && (request.has(Trait.LOCAL_QUORUM)
                         ? report.strict() && cluster.ring().stayedInItsDatacenters(key)
                         : cluster.isFenced(cluster.setup().n() / 2 + 1) || !history.wasAnyRemoved(0, world.now()));
-        write.reported(promised, promised && report.overwrite() == Overwrite.REWRITTEN);
+        copy.reported(promised, promised && rewritten);
         if (promised) {
-            write.covered = witness.records().coveredOrCollected(key, context);
+            copy.covered = context == null ? null : witness.records().coveredOrCollected(key, context);
             situations.happened(Situation.OVERWROTE);
         }
     }

@@ -7,6 +7,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -198,7 +199,7 @@ final class Witness {
         String key = after.key().bytes().utf8();
         growsOnly(process, key, before, after);
         for (Sibling sibling : after.object().siblings()) {
-            dots.namesOneWrite(process, key, before, after, sibling);
+            dots.namesOneWrite(process, before, after, sibling, ring.latest().allows(Feature.OFFERS));
         }
         machine.held.put(at, after);
     }
@@ -380,10 +381,30 @@ final class Witness {
                 && replicate.cause() != PeerRequest.Cause.LINK) {
             acknowledged(process, replicate);
         }
+        if (request instanceof PeerRequest.Offer offer) {
+            answeredOffer(process, offer, reply);
+        }
         if (reply instanceof PeerReply.ReadReply read
                 && read.object() != null
                 && request instanceof PeerRequest.Read asked) {
             dots.genuine(process, asked.key(), read.object());
+        }
+        if (reply instanceof PeerReply.CallFound found
+                && found.object() != null
+                && request instanceof PeerRequest.FindCall asked) {
+            dots.genuine(process, asked.key(), found.object());
+        }
+    }
+
+    /** Only the second answer of a partner promises that the write is durable. */
+    private void answeredOffer(SimProcess process, PeerRequest.Offer offer, PeerReply reply) {
+        if (reply == PeerReply.Offered.TAKEN) {
+            dots.taken(offer);
+        } else if (reply instanceof PeerReply.Replicated) {
+            dots.taken(offer);
+            acknowledged(process, offer.write());
+        } else if (reply instanceof PeerReply.ReadReply refusal && refusal.object() != null) {
+            dots.genuine(process, offer.key(), refusal.object());
         }
     }
 
@@ -443,6 +464,10 @@ final class Witness {
         if (request instanceof PeerRequest.StoreRecords page) {
             page.records().forEach(record -> sent(process, page.single(record)));
         }
+        if (request instanceof PeerRequest.Offer offer && sees(offer.key())) {
+            dots.offered(process, offer);
+            dots.genuine(process, offer.key(), offer.write().object());
+        }
         if (request instanceof PeerRequest.Replicate replicate && sees(replicate.key())) {
             dots.genuine(process, replicate.key(), replicate.object());
         }
@@ -487,6 +512,14 @@ final class Witness {
                 findings.violated("I10", name, node + " should have " + dot + ", which " + heldInPlaceOf(node, key));
             }
         }
+    }
+
+    /** False if each of these nodes has a record that lacks the dot. A fallback may have delivered its record by now. */
+    boolean mayKnow(List<NodeId> nodes, Key key, Dot dot) {
+        CausalContext own = CausalContext.EMPTY.withInterval(dot.actor(), dot.sequence(), dot.sequence(), 0);
+        return nodes.stream()
+                .map(node -> machines[node.number()].held.get(storageKey(key)))
+                .anyMatch(record -> record == null || accountsFor(storageKey(key), record, own));
     }
 
     private boolean wasDestroyed(String key, NodeId node) {

@@ -22,6 +22,9 @@ public final class DeploymentGenerator {
     /** Among the plans without an upgrade. */
     private static final double AT_LATEST_LEVEL = 0.75;
 
+    /** Among the plans that would begin at an old level; they begin at the latest one, or upgrade from the one before it. */
+    private static final double RECENT = 0.65;
+
     private static final double SEVERAL_DATACENTERS = 0.35;
     /** Among the plans that allow it; that makes over a third of all. */
     private static final double COLLECTING = 0.6;
@@ -47,6 +50,14 @@ public final class DeploymentGenerator {
         this.changes = new ArrayList<>(base.first().changes());
     }
 
+    /** Most of these plans use the latest level. The others are those of {@link #generate()}. */
+    Plan generateRecent() {
+        return SimRandom.fork(base.seed(), "recent level", 0).chance(RECENT)
+                ? generate(Feature.LATEST_LEVEL - 1, true)
+                : generate();
+    }
+
+    /** Half of these plans begin at an old level. */
     public Plan generate() {
         // With its own random numbers, so that a seed has the same faults and operations at either level.
         boolean previous = SimRandom.fork(base.seed(), "former level", 0).chance(FROM_PREVIOUS_LEVEL);
@@ -55,9 +66,13 @@ public final class DeploymentGenerator {
 
     /** @param formerLevel the highest level of the former release, if the plan has an upgrade */
     public Plan generate(int formerLevel) {
+        return generate(formerLevel, false);
+    }
+
+    private Plan generate(int formerLevel, boolean recent) {
         boolean ringMayChange = faults.stream().noneMatch(fault -> PlanGenerator.AMNESIA.contains(fault.kind()));
         boolean upgrades = ringMayChange && random.chance(UPGRADES);
-        boolean latest = !upgrades && random.chance(AT_LATEST_LEVEL);
+        boolean latest = !upgrades && (random.chance(AT_LATEST_LEVEL) || recent);
         List<Integer> datacenters = random.chance(SEVERAL_DATACENTERS) ? addDatacenters() : List.of();
         int localPercent = latest && !datacenters.isEmpty() ? random.pick(List.of(30, 60, 95)) : upgrades ? 15 : 0;
         Deployment deployment = new Deployment(

@@ -143,7 +143,7 @@ public final class PlanGenerator {
 
     /** For nodes with one event loop. */
     public static Plan plan(long seed) {
-        return WrongClocks.addTo(Limps.addTo(new DeploymentGenerator(basePlan(seed)).generate()));
+        return WrongClocks.addTo(Limps.addTo(Races.addTo(new DeploymentGenerator(basePlan(seed)).generateRecent())));
     }
 
     /** The plan in one datacenter and at the first level, as it was for seeds that found a defect before there were others. */

@@ -18,11 +18,14 @@ import java.util.Objects;
 
 /**
  * Makes the plans of {@code kvctl sim types}: those of the other simulations at the latest level, and clusters with five replicas, each with clients of
- * the bucket types added.
+ * the bucket types added. Some of them upgrade to that level while the clients work.
  */
 public final class TypePlans {
     private static final List<BucketType> MERGING = List.of(BucketType.LATEST, BucketType.COUNTER, BucketType.SET);
     private static final Duration FLOOR_INTERVAL = Duration.ofSeconds(1);
+
+    /** Among the plans that allow it, those that begin at the level before the latest. */
+    private static final double UPGRADES = 0.25;
 
     private TypePlans() {}
 
@@ -34,8 +37,17 @@ public final class TypePlans {
     public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "types", 0);
         Plan plan = withMergingClients(base(seed, mostLoops, random), random);
+        if (mayUpgrade(plan) && SimRandom.fork(seed, "types upgrade", 0).chance(UPGRADES)) {
+            // Without the races of counters, which need the latest level from the start.
+            return new DeploymentGenerator(plan).upgradingFrom(Feature.LATEST_LEVEL - 1);
+        }
         return plan.plus(new CounterRaceWorkload(
                 Moment.scatter(random, 8, plan.first().setup().chaosNanos())));
+    }
+
+    /** A voter that loses its disk may forget the level. */
+    private static boolean mayUpgrade(Plan plan) {
+        return plan.clusters().size() == 1 && PlanGenerator.AMNESIA.stream().noneMatch(plan.first()::has);
     }
 
     /** Adds clients of the types latest, counter and set, and what their clusters need. */

@@ -18,6 +18,7 @@ import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.Tally;
 import dev.quorate.simulation.check.SnapshotTimes;
+import dev.quorate.simulation.check.WriteCall;
 import dev.quorate.simulation.workload.MergingHistory.NotedRead;
 import dev.quorate.simulation.workload.MergingHistory.NotedWrite;
 import dev.quorate.simulation.world.Deployment;
@@ -25,6 +26,7 @@ import dev.quorate.simulation.world.SimClock;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.SimWorld;
+import dev.quorate.simulation.world.Situation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * each answer. Every increment is another power of 4, so the value of a counter tells which increments it holds, and how often.
  *
  * <ul>
- *   <li>I30: a key of the type latest has at most one value, and none that a later write overwrote
+ *   <li>I30: a key of the type latest has at most one value, and none that a later write overwrote or had read
  *   <li>I31: a counter holds every acknowledged increment once until it is deleted or expires, and few shares at rest
  *   <li>I32: a set loses no add, and no removed item returns
  * </ul>
@@ -49,6 +51,8 @@ final class MergingClients implements RestorableKey {
     private static final int MOST_INCREMENTS = 31;
     private static final int MOST_ATTEMPTS = 3;
     private static final int ITEMS = 12;
+    /** The share of writes behind which a worker reads and writes. */
+    private static final double FOLLOWED = 0.3;
 
     private final Stage stage;
     private final SimWorld world;
@@ -60,6 +64,7 @@ final class MergingClients implements RestorableKey {
     private final double removals;
     private final double expiries;
     private int writes;
+    private boolean restored;
 
     MergingClients(Stage stage, SimRandom random, ClientChannel channel, Bucket bucket, String name) {
         this(stage, random, channel, bucket, name, new MergingHistory(bucket.type()));
@@ -88,6 +93,7 @@ final class MergingClients implements RestorableKey {
                 history.restored(stage.fleet().first(), later.fleet().first(), times);
         MergingClients next = new MergingClients(later, itsRandom, itsChannel, bucket, name().utf8(), kept);
         next.writes = writes;
+        next.restored = true;
         return next;
     }
 
@@ -136,10 +142,46 @@ final class MergingClients implements RestorableKey {
             String item = "item" + random.nextInt(ITEMS);
             List<Bytes> items = List.of(Bytes.utf8(item));
             intent = removes
-                    ? new Intent("", new Mutation.SetUpdate(List.of(), items), null, item::equals)
+                    ? removalOf(item)
                     : new Intent("", new Mutation.SetUpdate(items, List.of()), item, any -> false);
         }
-        new Attempts(cluster, intent, intent.value == null ? null : life, "m" + number, then).send(anyNode(cluster), 1);
+        Attempts attempts = new Attempts(cluster, intent, intent.value == null ? null : life, "m" + number, then);
+        attempts.send(anyNode(cluster), 1);
+        if (bucket.type() != BucketType.COUNTER && !removes && random.chance(FOLLOWED)) {
+            long lagNanos = random.between(
+                    0, 4 * cluster.setup().latencyNanos() + cluster.setup().syncNanos());
+            channel.after(lagNanos, () -> work(attempts.noted, life));
+        }
+    }
+
+    /** A worker reads the key while the job's write may be under way. If it sees the job, it replaces the value or removes the item. */
+    private void work(NotedWrite job, @Nullable Duration life) {
+        SimCluster cluster = job.cluster;
+        long begunNanos = world.now();
+        stage.calls().get(cluster, bucket.name(), key.bytes().utf8(), null, answer -> {
+            judge(noted(cluster, begunNanos, false), answer.siblings(), answer.partial());
+            String element = job.adds;
+            boolean mayWrite = bucket.type() == BucketType.LATEST || removals > 0;
+            if (element == null || !mayWrite || !elements(answer.siblings()).contains(element)) {
+                return;
+            }
+            if (job.acknowledgedNanos == MergingHistory.NEVER) {
+                stage.fleet().situations().happened(Situation.WRITTEN_BEHIND_AN_OPEN_CALL);
+            }
+            int number = writes++;
+            Intent intent = bucket.type() == BucketType.LATEST
+                    ? new Intent("v" + number, null, "v" + number, any -> true)
+                    : removalOf(element);
+            Attempts done = new Attempts(cluster, intent, life, "m" + number, () -> {});
+            if (bucket.type() == BucketType.LATEST) {
+                done.follow(element, answer.contextToken());
+            }
+            done.send(anyNode(cluster), 1);
+        });
+    }
+
+    private static Intent removalOf(String item) {
+        return new Intent("", new Mutation.SetUpdate(List.of(), List.of(Bytes.utf8(item))), null, item::equals);
     }
 
     private int anyNode(SimCluster cluster) {
@@ -292,6 +334,8 @@ final class MergingClients implements RestorableKey {
         private final Bytes requestId;
         private final Runnable then;
         private final NotedWrite noted;
+        private final WriteCall call;
+        private Bytes context = Bytes.EMPTY;
 
         Attempts(SimCluster cluster, Intent intent, @Nullable Duration life, String requestId, Runnable then) {
             this.intent = intent;
@@ -308,16 +352,41 @@ final class MergingClients implements RestorableKey {
                     world.now(),
                     life == null ? MergingHistory.NEVER : life.toNanos());
             noted.ensuresExpiry = intent.mutation instanceof Mutation.Increment increment && increment.ensuresExpiry();
+            this.call = new WriteCall(
+                    stage.checks(), cluster, new WriteCall.Terms(key, kind(), false, ApiCalls.TIMEOUT.toNanos()));
+            noted.storedOnce = call::isStoredOnce;
+            // A restored key has copies that no call of this run has written.
+            if (bucket.type() != BucketType.COUNTER && !restored) {
+                stage.checks().copies().watch(key, kind() == WriteCall.Kind.REMOVAL ? null : intent.adds, call);
+            }
             history.begun(noted);
             stage.calls().countOperation();
         }
 
+        private WriteCall.Kind kind() {
+            if (intent.value == null || intent.adds == null) {
+                return WriteCall.Kind.REMOVAL;
+            }
+            return switch (bucket.type()) {
+                case LATEST -> WriteCall.Kind.PUT;
+                case SET -> WriteCall.Kind.ADD;
+                default -> intent.mutation == null ? WriteCall.Kind.REMOVAL : WriteCall.Kind.OTHER;
+            };
+        }
+
+        /** The write has the context of a read that showed this value. */
+        void follow(String value, Bytes contextToken) {
+            noted.follows = value;
+            context = contextToken;
+        }
+
         void send(int node, int attempt) {
+            call.attempt(node);
             ClientWrite plain = new ClientWrite(
                     bucket.name(),
                     key.bytes(),
                     intent.value == null ? null : Bytes.utf8(intent.value),
-                    Bytes.EMPTY,
+                    context,
                     Consistency.DEFAULT,
                     OptionalInt.empty(),
                     OptionalInt.empty(),
@@ -328,6 +397,7 @@ final class MergingClients implements RestorableKey {
                     null,
                     false,
                     life);
+            int ageMillis = call.ageMillis();
             ClientWrite write = intent.mutation != null
                     ? plain.with(intent.mutation)
                     : fixedMillis != 0 ? ApiCalls.until(plain, fixedMillis) : plain;
@@ -335,7 +405,7 @@ final class MergingClients implements RestorableKey {
                     noted.cluster,
                     node,
                     ApiCalls.TIMEOUT.toNanos(),
-                    process -> process.router().write(write, ApiCalls.TIMEOUT),
+                    process -> process.router().write(write.withCallAge(ageMillis), ApiCalls.TIMEOUT),
                     true,
                     reply -> {
                         Result<ClientAnswer> result =
@@ -348,17 +418,24 @@ final class MergingClients implements RestorableKey {
                         } else if (nothingWritten && attempt == 1) {
                             history.refused(noted);
                         } else if (attempt < MOST_ATTEMPTS) {
-                            channel.afterBackoff(
-                                    () -> send(random.chance(0.7) ? node : anyNode(noted.cluster), attempt + 1));
+                            channel.afterBackoff(() -> send(nextNode(node), attempt + 1));
+                        } else {
+                            call.end();
                         }
                     });
+        }
+
+        private int nextNode(int last) {
+            return noted.cluster.process(last) != null && random.chance(0.7) ? last : anyNode(noted.cluster);
         }
 
         private void acknowledged(ClientAnswer answer, int attempt) {
             Report report = answer.report();
             met(attempt == 1 ? "writes" : "retries");
             noted.acknowledgedNanos = world.now();
-            noted.settledNanos = attempt == 1 ? world.now() : MergingHistory.NEVER;
+            call.acknowledged(report);
+            boolean once = attempt == 1 || bucket.type() == BucketType.COUNTER || call.isStoredOnce();
+            noted.settledNanos = once ? world.now() : MergingHistory.NEVER;
             noted.strict = report.strict();
             noted.overwrote = report.overwrite() != Overwrite.UNKNOWN;
             if (attempt == 1 && answer.expiryMillis() != 0) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,13 @@ final class MergingHistory {
         long acknowledgedNanos = NEVER;
         /** From then on, no attempt can be applied any more. */
         long settledNanos = NEVER;
+
+        /** The latest value whose context it has; null if its client has read none. */
+        @Nullable
+        String follows;
+
+        /** Whether no second copy of it may outlive a write that has read the first. */
+        BooleanSupplier storedOnce = () -> false;
 
         /** The expiry in the answer to an increment. */
         long promisedEndNanos = NEVER;
@@ -198,13 +206,18 @@ final class MergingHistory {
 
     private boolean isRemoved(NotedRead read, NotedWrite write) {
         String element = write.adds == null ? ABSENT : write.adds;
+        return writes.stream()
+                .anyMatch(later -> read.sees(later)
+                        && (overwrites(later, write, element)
+                                || element.equals(later.follows) && write.storedOnce.getAsBoolean()));
+    }
+
+    private static boolean overwrites(NotedWrite later, NotedWrite write, String element) {
         return write.strict
-                && writes.stream()
-                        .anyMatch(later -> later.overwrote
-                                && later.cluster == write.cluster
-                                && later.begunNanos > write.settledNanos
-                                && later.removes.test(element)
-                                && read.sees(later));
+                && later.overwrote
+                && later.cluster == write.cluster
+                && later.begunNanos > write.settledNanos
+                && later.removes.test(element);
     }
 
     private boolean mustShow(NotedRead read, NotedWrite write) {

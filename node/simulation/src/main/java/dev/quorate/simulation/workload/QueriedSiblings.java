@@ -28,7 +28,7 @@ final class QueriedSiblings implements QueriedKey {
     private final String name;
     private final History history = new History(History.Evidence.BLACK_BOX, REPLICAS);
 
-    /** The checker excuses the absence of any value that is deleted later, so half of the keys have no deletes. */
+    /** A delete explains the absence of a value, so half of the keys have no deletes. */
     private final double deletes;
 
     QueriedSiblings(Stage stage, SimRandom random, Bucket bucket, String name) {

@@ -18,8 +18,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write with its retries. Like the SDK, it repeats a write with an unknown outcome with the same request id and a
- * higher attempt number. All attempts go to one cluster.
+ * One write with its retries. Like the SDK, it repeats a write with an unknown outcome with the same request id and
+ * value, a higher attempt number and the age of the call. All attempts go to one cluster.
  */
 final class RetriedWrite {
     /** How a write has ended for its client. */
@@ -58,7 +58,7 @@ final class RetriedWrite {
     }
 
     void attempt(int node) {
-        ClientWrite write = message(recorded.attempt());
+        ClientWrite write = message(recorded.attempt(node)).withCallAge(recorded.callAgeMillis());
         SimProcess asked = cluster.process(node);
         Duration timeout = Duration.ofNanos(operation.timeoutNanos());
         channel.call(
@@ -162,9 +162,7 @@ final class RetriedWrite {
     }
 
     private boolean mayRepeat() {
-        // The checker cannot tell which attempt at a delete without a context took effect.
-        boolean plainDelete = request.has(Trait.DELETE) && (request.seen() == null || request.has(Trait.CARRIED));
-        return recorded.attempts() < operation.attempts() && !plainDelete;
+        return recorded.attempts() < operation.attempts();
     }
 
     /** A number beyond the cluster's last machine counts on from its first one. */
@@ -174,6 +172,7 @@ final class RetriedWrite {
 
     private void giveUp(Situation outcome) {
         situations.happened(outcome);
+        recorded.gaveUp();
         listener.gaveUp(lastFailure);
     }
 }

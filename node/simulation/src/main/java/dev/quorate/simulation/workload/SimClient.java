@@ -205,6 +205,7 @@ final class SimClient {
                 Setup.key(operation.key()),
                 token == null ? null : token.seen(),
                 operation.w(),
+                operation.timeoutNanos(),
                 traits(operation, more));
         RetriedWrite.Listener listener = new RetriedWrite.Listener() {
             @Override

@@ -6,16 +6,24 @@ package dev.quorate.simulation.world;
  */
 final class ChaosCalendar {
     private final SimWorld world;
+    private Runnable observer = () -> {};
     private boolean healed;
 
     ChaosCalendar(SimWorld world) {
         this.world = world;
     }
 
+    /** It runs before and after each step. */
+    void observe(Runnable aroundSteps) {
+        observer = aroundSteps;
+    }
+
     void after(long delayNanos, Runnable step) {
         world.after(delayNanos, SimWorld.WORLD_LANE, SimWorld.EventKind.FAULT, () -> {
             if (!healed) {
+                observer.run();
                 step.run();
+                observer.run();
             }
         });
     }

@@ -52,6 +52,9 @@ public final class FaultyPaths implements SimNetwork.Paths {
 
     private static final long LATEST_REPLICATION_NANOS = 8_000_000_000L;
 
+    /** Without a fault, no message takes so many times as long as is usual. */
+    private static final int MAX_SPREAD = 10;
+
     private static final long NOT_HEARD_OF = Long.MIN_VALUE;
 
     /**
@@ -143,7 +146,9 @@ public final class FaultyPaths implements SimNetwork.Paths {
         long delay = Math.max(1, (long) (direction.usualNanos * spread * direction.slowness));
         long at = world.now() + delay + direction.delayNanos;
         boolean replicates = message.request() instanceof PeerRequest.Replicate
-                || message.request() instanceof PeerRequest.StoreRecords;
+                || message.request() instanceof PeerRequest.StoreRecords
+                || message.request() instanceof PeerRequest.Offer
+                || message.request() instanceof PeerRequest.FindCall;
         if (1 - lossDraw < lateReplication && replicates) {
             at += (long) (again * LATEST_REPLICATION_NANOS);
         } else if (inOrder) {
@@ -288,6 +293,17 @@ public final class FaultyPaths implements SimNetwork.Paths {
         world.after(patient ? 6 * wait : wait, from, SimWorld.EventKind.LINK, () -> greet(from, to));
     }
 
+    /** Whether no fault loses or delays the messages of that direction, and none that was delayed is still under way. */
+    boolean isClear(int from, int to) {
+        Direction direction = directions[from][to];
+        return !direction.cut
+                && direction.loss == 0
+                && direction.slowness == 1
+                && direction.delayNanos == 0
+                && lateReplication == 0
+                && direction.lastArrival < world.now() + MAX_SPREAD * direction.usualNanos;
+    }
+
     private boolean isCut(int from, int to) {
         return directions[from][to].cut || directions[to][from].cut;
     }
@@ -383,7 +399,7 @@ public final class FaultyPaths implements SimNetwork.Paths {
         directions[from][to].delayNanos = nanos;
     }
 
-    /** This share of the replicated writes, and of their answers, takes seconds. */
+    /** This share of the replicated and offered writes, of the questions of repetitions, and of their answers, takes seconds. */
     void lateReplication(double share) {
         lateReplication = share;
     }

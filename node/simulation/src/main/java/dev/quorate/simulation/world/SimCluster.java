@@ -28,6 +28,7 @@ public final class SimCluster implements FaultyPaths.Host {
     private final FaultyPaths network;
     private final MachineRoom room;
     private final Faults faults;
+    private final Reachability reachability;
     private final SimOperator operator;
     private final Situations situations;
     private final SimRandom random;
@@ -53,6 +54,8 @@ public final class SimCluster implements FaultyPaths.Host {
         this.network = new FaultyPaths(world, this, setup, situations);
         this.room = new MachineRoom(world, settings, subject, network, ring, lines, metrics, situations);
         ChaosCalendar calendar = new ChaosCalendar(world);
+        this.reachability = new Reachability(world, setup.nodes(), room, network);
+        calendar.observe(reachability::update);
         RedundantDisks disks = new RedundantDisks(settings, room, metrics);
         this.faults = new Faults(world, settings, calendar, room, network, ring, disks, lines, metrics, situations);
         this.operator = new SimOperator(
@@ -179,6 +182,10 @@ public final class SimCluster implements FaultyPaths.Host {
 
     public AgreedRing ring() {
         return ring;
+    }
+
+    public Reachability reachability() {
+        return reachability;
     }
 
     public FaultyPaths network() {
@@ -395,11 +402,13 @@ public final class SimCluster implements FaultyPaths.Host {
 
     /** Ends all faults, except that some machines are lost: down, or cut off from all others. */
     public void healAllBut(List<Integer> lost, boolean byCrash) {
+        reachability.update();
         faults.healAllBut(lost, byCrash);
     }
 
     /** Ends all faults. */
     public void heal() {
+        reachability.update();
         faults.heal();
     }
 

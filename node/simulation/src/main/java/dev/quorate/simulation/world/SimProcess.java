@@ -93,6 +93,14 @@ public final class SimProcess implements SimNetwork.Endpoint {
         return !loop.dead() && core().state() == NodeState.READY && ring().isActive(identity);
     }
 
+    /** Whether it can answer all reads and writes of its slots in the usual time. */
+    boolean isUnimpaired() {
+        return serves()
+                && !storage.isImpaired()
+                && loop.siblings().stream().noneMatch(SimEventLoop::paused)
+                && !anyShard(shard -> shard.replica().recovering().mayLackAny());
+    }
+
     /** The ring that the running loop uses, or {@code otherwise} for a process without a core, as tests make them. */
     public RingState ring(RingState otherwise) {
         NodeCore running = core;

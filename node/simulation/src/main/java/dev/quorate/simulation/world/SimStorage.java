@@ -229,6 +229,17 @@ public final class SimStorage implements Storage {
         return value == null ? 0 : value.length();
     }
 
+    /** Whether a fault slows this disk down, or makes it refuse writes or reads. */
+    boolean isImpaired() {
+        return failed
+                || stalled
+                || slowness != 1
+                || syncDelayNanos != 0
+                || pressure != null
+                || isFull()
+                || !damaged.isEmpty();
+    }
+
     private boolean isFull() {
         return held >= room;
     }

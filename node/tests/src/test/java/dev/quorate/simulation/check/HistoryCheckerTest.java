@@ -209,6 +209,15 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void aDeleteExplainsNoAbsenceBeforeItBegan() {
+        Write a = put("c1", Seen.NOTHING);
+        read(2);
+        history.invoke(new Intent("key", "c2", true, read(2, a), 2, true), ++now);
+
+        assertThat(check()).containsExactly("I5");
+    }
+
+    @Test
     void seesFalseSiblings() {
         Write a = put("c1", Seen.NOTHING);
         Write b = put("c2", read(2, a));
