@@ -111,6 +111,7 @@ final class Relay implements AutoCloseable {
     private boolean listsPredecessor;
     private @Nullable Integer level;
     private volatile @Nullable SlowLine line;
+    private volatile Runnable beforeLoss = () -> {};
 
     /** The address by which clients reach that node. */
     String addressOf(String node) {
@@ -167,6 +168,15 @@ final class Relay implements AutoCloseable {
         plan = faults;
         faultsLeft = faults.has("times") ? faults.get("times").getAsInt() : 1;
         spared = faults.has("skip") ? faults.get("skip").getAsInt() : 0;
+    }
+
+    /** The action runs when a node has answered an operation whose fault loses that answer. The stream is silent until the action returns. */
+    void beforeLosingAnAnswer(Runnable action) {
+        beforeLoss = action;
+    }
+
+    void losesAnAnswer() {
+        beforeLoss.run();
     }
 
     /** Topologies have this level from now on. */

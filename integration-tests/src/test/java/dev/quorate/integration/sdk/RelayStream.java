@@ -276,6 +276,7 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
             } else if (fault == Fault.MASK) {
                 outcome.setError(relay.refusal());
             } else if (fault != Fault.NONE) {
+                relay.losesAnAnswer();
                 port.suffer(fault);
                 if (fault != Fault.FREEZE) {
                     end();
