@@ -200,10 +200,15 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         }
     }
 
-    /** A later attempt whose first one the node does not know replaces nothing. */
+    /** A later attempt without a request id replaces nothing. */
     private static PipelineRequest.Operation asSibling(PipelineRequest.Operation put) {
         PipelineRequest.Operation.Builder changed = put.toBuilder();
-        changed.getPutBuilder().getOptionsBuilder().clearIfAbsent().setAttempt(2);
+        changed.getPutBuilder()
+                .getOptionsBuilder()
+                .clearIfAbsent()
+                .clearRequestId()
+                .clearCallAgeMillis()
+                .setAttempt(2);
         return changed.build();
     }
 

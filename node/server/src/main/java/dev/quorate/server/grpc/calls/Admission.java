@@ -51,6 +51,9 @@ public final class Admission implements ServerInterceptor {
     private static final Metadata.Key<String> ROUTING =
             Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> USER_AGENT =
+            Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final Metadata.Key<String> TRACEPARENT =
             Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -240,6 +243,7 @@ public final class Admission implements ServerInterceptor {
                 Objects.requireNonNull(served.credential, "the listener checks access"),
                 headers.containsKey(EARLIER_ATTEMPTS),
                 headers.get(TRACEPARENT),
+                headers.get(USER_AGENT),
                 served.staysOpen(),
                 "share".equals(headers.get(ROUTING)));
         Context context = Context.current().withValue(CallContext.KEY, caller);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param repeated whether gRPC has repeated the call, so that it may have been served before
  * @param traceparent the header of that name, unchecked
+ * @param userAgent the header of that name; only a repeated write looks at it
  * @param streamed whether the call carries many operations, and itself limits how many of them run at once
  * @param routesByShare whether the client avoids a limping node by itself, and so needs no refusals
  */
@@ -22,6 +23,7 @@ public record CallContext(
         Credential credential,
         boolean repeated,
         @Nullable String traceparent,
+        @Nullable CharSequence userAgent,
         boolean streamed,
         boolean routesByShare) {
     /** The generated methods of a service have no parameter for the caller, so it reaches them in gRPC's context, as the deadline does. */

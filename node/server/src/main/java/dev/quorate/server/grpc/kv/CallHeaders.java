@@ -20,7 +20,8 @@ record CallHeaders(
         UnaryMethod method,
         long timeoutNanos,
         @Nullable String authorization,
-        @Nullable String traceparent) {
+        @Nullable String traceparent,
+        @Nullable CharSequence userAgent) {
     static final long NO_TIMEOUT = -1;
 
     private static final long MALFORMED = -2;
@@ -69,6 +70,7 @@ record CallHeaders(
         long timeoutNanos = NO_TIMEOUT;
         String authorization = null;
         String traceparent = null;
+        CharSequence userAgent = null;
         int bytes = 0;
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
             CharSequence value = header.getValue();
@@ -81,6 +83,7 @@ record CallHeaders(
                 case "grpc-timeout" -> timeoutNanos = timeoutNanos(value);
                 case "authorization" -> authorization = value.toString();
                 case "traceparent" -> traceparent = value.toString();
+                case "user-agent" -> userAgent = value;
                 case "quorate-cluster" -> plain &= clusterId.equalsIgnoreCase(value.toString());
                 case "grpc-encoding" -> plain &= IDENTITY.contentEquals(value);
                 case "grpc-previous-rpc-attempts", "connection", "host" -> plain = false;
@@ -88,7 +91,7 @@ record CallHeaders(
             }
         }
         return plain && typed && timeoutNanos != MALFORMED && bytes <= GrpcRefusals.METADATA_BYTES
-                ? new CallHeaders(method, timeoutNanos, authorization, traceparent)
+                ? new CallHeaders(method, timeoutNanos, authorization, traceparent, userAgent)
                 : null;
     }
 

@@ -119,6 +119,7 @@ public final class ClientOperations {
     private final ServerContext context;
     private final Admission admission;
     private final Redirects redirects;
+    private final Duration maxTimeout;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
     private final Metrics.Histogram transactionNanos;
@@ -141,6 +142,7 @@ public final class ClientOperations {
         this.context = context;
         this.admission = admission;
         this.redirects = new Redirects(shard::sendsAway, context.clock()::nanos);
+        this.maxTimeout = shard.replica().config().maxTimeout();
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
         this.transactionNanos =
@@ -203,12 +205,13 @@ public final class ClientOperations {
         ClientWrite write = valid(
                 call.repeated() ? request.match(KvCodec::repeated, Result::<ClientWrite>failed) : request, recipient);
         if (write != null && passes(call.credential().objectionTo(write), recipient)) {
+            ClientWrite aged = call.repeated() ? write : CallAges.completed(write, call.userAgent(), maxTimeout);
             run(
                     call,
                     OperationKind.of(write),
                     write.bucket(),
                     write.key(),
-                    left -> router.write(write, left),
+                    left -> router.write(aged, left),
                     timeout,
                     requestBytes,
                     recipient);

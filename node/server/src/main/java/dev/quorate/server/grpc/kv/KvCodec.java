@@ -116,7 +116,8 @@ public final class KvCodec {
 
     /**
      * A write that gRPC itself has repeated, perhaps at another node. An earlier attempt may have been applied, and later writes of others must stay. So a
-     * value becomes a sibling, as in every later attempt. A delete is refused, because it would have no effect and report success.
+     * value becomes a sibling: gRPC neither numbers its attempts as the owners need it, nor renews the call's age. A delete is refused, because it would
+     * have no effect and report success.
      */
     static Result<ClientWrite> repeated(ClientWrite write) {
         if (write.value() == null && (write.contextToken().isEmpty() || write.carried())) {
@@ -125,7 +126,7 @@ public final class KvCodec {
                     "missing in a delete that gRPC has repeated; an earlier attempt may have been applied,"
                             + " so read the key, and delete with the context of that answer"));
         }
-        return Result.of(write.inLaterAttempt());
+        return Result.of(write.inLaterAttempt().withCallAge(0));
     }
 
     /** Whether the write has its whole effect also if the only attempt that is applied is {@link #repeated}. */

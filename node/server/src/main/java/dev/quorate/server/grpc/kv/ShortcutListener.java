@@ -221,6 +221,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
                     call.credential,
                     /* repeated= */ false,
                     call.plain.traceparent(),
+                    call.plain.userAgent(),
                     /* streamed= */ false,
                     /* routesByShare= */ false);
             this.request = request;

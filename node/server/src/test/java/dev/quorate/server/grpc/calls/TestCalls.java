@@ -37,7 +37,7 @@ public final class TestCalls {
     /** A stream of an admin, without a socket. */
     public static CallContext stream(Capacity capacity, ClientTurns turns) {
         return new CallContext(
-                new ClientConnection(capacity, turns.newQueue(), null, 1024), admin(), false, null, true, true);
+                new ClientConnection(capacity, turns.newQueue(), null, 1024), admin(), false, null, null, true, true);
     }
 
     /** A part of a request arrives in the call, or with {@code completes} its last part. */
