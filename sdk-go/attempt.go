@@ -44,6 +44,8 @@ type attempt struct {
 	holdNumber     uint64
 	// began is the start of its call.
 	began time.Time
+	// doubtSince is that of its call when the attempt was launched.
+	doubtSince time.Time
 	// outlived is true once the attempt has stayed in the queue beyond a connection.
 	outlived bool
 	// windows is nil unless the attempt may write a latest value or a set.
@@ -75,6 +77,8 @@ type outcome struct {
 	err      *Error
 	// sent is true if the request may have reached the node.
 	sent bool
+	// sentAt is the time at which it left the client, if it did.
+	sentAt time.Time
 	// boot is the start of the node that got the request. It is zero for an abandoned attempt.
 	boot bootID
 	// missedWindow is true if the attempt has only needed a later time, so that the next one is free.
@@ -173,7 +177,7 @@ func (a *attempt) abandon(err *Error) outcome {
 		return outcome{node: a.node, err: err}
 	}
 	a.state.Store(attemptAbandoned)
-	return outcome{node: a.node, err: err, sent: true}
+	return outcome{node: a.node, err: err, sent: true, sentAt: a.sentTime()}
 }
 
 // finish ends an attempt that was sent.
@@ -181,7 +185,7 @@ func (a *attempt) finish(boot bootID, response proto.Message, err *Error) {
 	if err != nil && err.hasReason(ReasonOverloaded) {
 		a.node.overloadedUntil.Store(int64(a.node.client.now() + overloadMemory))
 	}
-	a.outcome = outcome{node: a.node, response: response, err: err, sent: true, boot: boot}
+	a.outcome = outcome{node: a.node, response: response, err: err, sent: true, sentAt: a.sentTime(), boot: boot}
 	if a.until != 0 && !a.isAbandoned() {
 		a.outcome = a.windows.judge(a.until, a.outcome)
 	}

@@ -38,6 +38,44 @@ func TestARepeatedWriteComesAfterTheOpenAttempt(t *testing.T) {
 	})
 }
 
+func (f *fakeCluster) expectAges(want ...uint32) {
+	f.t.Helper()
+	var got []uint32
+	for _, each := range f.received() {
+		got = append(got, each.request.(writeRequest).GetOptions().GetCallAgeMillis())
+	}
+	expectEqual(f.t, got, want)
+}
+
+func TestARepetitionTellsTheTimeSinceTheFirstAttemptThatMayHaveBeenApplied(t *testing.T) {
+	withTimes(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(3 * ms)
+		f.nodes[0].refuse(ReasonOverloaded + "@200000")
+		f.nodes[1].takes(5*ms + time.Microsecond)
+		f.nodes[1].refuse(ReasonQuorumNotMet + "@300000")
+		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
+		f.expectAges(0, 0, 6)
+	})
+}
+
+func TestTheAgeOfAHedgeCountsFromTheOpenAttempt(t *testing.T) {
+	withTimes(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Minute)
+		began := time.Now()
+		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
+		f.expectAges(0, uint32((time.Since(began) + ms - 1).Milliseconds()))
+	})
+}
+
+func TestTheNumbersOfAttemptsKeepRisingAfterAHedge(t *testing.T) {
+	withTimes(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Minute)
+		f.nodes[1].refuse(ReasonNotEnoughReplicasAlive)
+		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
+		f.expectSeen("0#1", "1#2", "2#3")
+	})
+}
+
 func TestOnlyTheSuccessOfTheLastAttemptCounts(t *testing.T) {
 	withTimes(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].freeze(800 * ms)

@@ -71,6 +71,10 @@ type call struct {
 	renewed bool
 	// unsettled is the first failure after which the write may have been applied.
 	unsettled *Error
+	// doubtSince is when the first attempt that may have been applied was sent, or else zero.
+	doubtSince time.Time
+	// lastNumber is the number of the newest attempt of a write.
+	lastNumber uint32
 	// refusal is a failure that holds for all attempts of a transaction: none has written or will write.
 	refusal *Error
 	// pinnedTo is the only start of a node that may still get the write. It is nil if any may.
@@ -193,6 +197,7 @@ func (c *call) recordFailure(result outcome) {
 	if isWrite(c.request) && failure.mayHaveApplied() && !c.isUnappliedRepetition(result.err) {
 		c.unsettled = cmp.Or(c.unsettled, result.err)
 		c.request = withNextAttempt(c.request)
+		c.doubt(result.sentAt)
 		if !c.mayRepeatAnywhere() {
 			c.pinnedTo = new(result.boot)
 		}
@@ -202,6 +207,29 @@ func (c *call) recordFailure(result outcome) {
 		// one may have been applied, and so may a hedge that the first attempt has lost to.
 		c.unsettled = nil
 	}
+}
+
+// doubt notes that the attempt that was sent at that time may have been applied.
+func (c *call) doubt(sentAt time.Time) {
+	if c.doubtSince.IsZero() || sentAt.Before(c.doubtSince) {
+		c.doubtSince = sentAt
+	}
+}
+
+// numbered returns the request of the next attempt. Owners that a repetition has asked take no lower number
+// any more, and cannot tell equal ones apart. So after a hedge, the numbers rise even if attempts were refused.
+// That of a linearizable write only counts the attempts in doubt.
+func (c *call) numbered(request proto.Message) proto.Message {
+	write, ok := request.(writeRequest)
+	if !ok {
+		return request
+	}
+	if c.hedged && write.GetOptions().GetAttempt() <= c.lastNumber && c.client.ring.Load().typeOf(c.bucket) != typeLinearizable {
+		write = withNextAttempt(write).(writeRequest)
+		write.GetOptions().Attempt = c.lastNumber + 1
+	}
+	c.lastNumber = write.GetOptions().GetAttempt()
+	return write
 }
 
 func (c *call) recordCommitFailure(result outcome) {
@@ -227,7 +255,7 @@ func (c *call) renewRequestID() {
 	write := proto.Clone(c.request).(writeRequest)
 	options := write.GetOptions()
 	options.RequestId, options.Attempt = []byte(rand.Text()), 1
-	c.request, c.renewed = write, true
+	c.request, c.renewed, c.doubtSince = write, true, time.Time{}
 }
 
 func (c *call) isFirstLinearizableRetry() bool {

@@ -183,6 +183,9 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 	}
 
 	request := a.request
+	if !a.doubtSince.IsZero() {
+		request = withCallAge(request, time.Since(a.doubtSince))
+	}
 	if a.windows != nil {
 		if now := p.nodeMillis(); now != 0 {
 			delay := roundTrip.Milliseconds() + transfer

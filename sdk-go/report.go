@@ -44,7 +44,8 @@ type Report struct {
 	Contested bool
 	// Overwrote is true if a plain write has replaced all that a majority had acknowledged before.
 	Overwrote bool
-	// Rewritten is true if a plain write was made twice, to replace a value that its coordinator lacked.
+	// Rewritten is always false from cluster level 12 on. Below that level, it is true if a plain write was made
+	// twice, to replace a value that its coordinator lacked.
 	Rewritten bool
 }
 

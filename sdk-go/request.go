@@ -1,6 +1,9 @@
 package quorate
 
 import (
+	"math"
+	"time"
+
 	"google.golang.org/protobuf/proto"
 
 	"quorate.dev/sdk-go/internal/kvpb"
@@ -76,10 +79,19 @@ func withNextAttempt(write proto.Message) proto.Message {
 	next := proto.Clone(write).(writeRequest)
 	next.GetOptions().Attempt++
 	if deletion, ok := next.(*kvpb.DeleteRequest); ok && len(deletion.GetContext()) == 0 {
-		// The node then reports a value that the retry could not remove.
+		// Below level 12, the node then reports a value that the retry could not remove.
 		deletion.Options.Carried = true
 	}
 	return next
+}
+
+// withCallAge returns a copy of a write that tells the owners how long ago it may have been applied. The age is
+// rounded up, and at least 1 ms, since 0 means that it is not known.
+func withCallAge(write proto.Message, age time.Duration) proto.Message {
+	aged := proto.Clone(write).(writeRequest)
+	millis := (age + time.Millisecond - 1).Milliseconds()
+	aged.GetOptions().CallAgeMillis = uint32(min(max(millis, 1), math.MaxInt32))
+	return aged
 }
 
 // needsExpiryLevel reports whether the request has an option that older nodes would silently ignore.

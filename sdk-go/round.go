@@ -106,10 +106,10 @@ func (c *call) endOfPatience(from time.Time, extraMillis int64) time.Time {
 }
 
 func (c *call) launch(n *node, request proto.Message) *attempt {
-	a := newAttempt(n, request, c.deadline, c.pinnedTo)
+	a := newAttempt(n, c.numbered(request), c.deadline, c.pinnedTo)
 	a.windows, a.departure, a.needsProof = c.windows, c.departure, c.needsProof()
 	a.halfTime, a.size, a.bypassesLimit = c.halfTime, c.size, c.ofLease || isUnlimited(request)
-	a.began = c.began
+	a.began, a.doubtSince = c.began, c.doubtSince
 	n.send(a)
 	return a
 }
@@ -312,7 +312,7 @@ func (r *round) sendHedge(n *node, stuck *attempt) {
 			return
 		}
 		stuck.state.Store(attemptAbandoned)
-		r.failed(outcome{node: stuck.node, err: stuck.unanswered(), sent: true})
+		r.failed(outcome{node: stuck.node, err: stuck.unanswered(), sent: true, sentAt: stuck.sentTime()})
 		if stuck == r.first {
 			r.first = nil
 		}
@@ -323,6 +323,9 @@ func (r *round) sendHedge(n *node, stuck *attempt) {
 	request := c.request
 	if isWrite(request) {
 		request = withNextAttempt(request)
+		if r.first != nil {
+			c.doubt(r.first.sentTime())
+		}
 	}
 	r.hedge = c.launch(n, request)
 }

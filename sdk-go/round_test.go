@@ -62,7 +62,7 @@ func TestWhatBecomesOfAWriteAtAFrozenNode(t *testing.T) {
 				}
 				noError(t, err)
 				got := f.received()
-				if len(got) != 2 || got[1].node != 1 || !proto.Equal(got[1].request, withNextAttempt(got[0].request)) {
+				if len(got) != 2 || got[1].node != 1 || !proto.Equal(got[1].request, withCallAge(withNextAttempt(got[0].request), time.Since(began))) {
 					t.Errorf("got %v, want the same write as attempt 2 at the second owner", got)
 				}
 			})

@@ -22,6 +22,22 @@ class WindowTest(VirtualTestCase):
         await self.profiles.delete("key")
         self.assertEqual(self.windows(), [(0, 100_500), (100_500, 101_000)])
 
+    async def test_a_repetition_tells_the_time_since_the_first_attempt_that_may_have_been_applied(self) -> None:
+        await self.connected()
+        self.a.work_seconds, self.b.work_seconds = 0.008, 0.005
+        self.a.refuse = lambda _: "OVERLOADED@200000"
+        self.b.refuse = lambda _: "QUORUM_NOT_MET@300000"
+        await self.profiles.put("key", "v")
+        first, second, third = (request.options.call_age_millis for node in self.nodes for request in node.requests)
+        self.assertEqual((first, second), (0, 0))
+        self.assertIn(third, (6, 7))  # The work of the second node, its round trip, and the turns of the event loop.
+
+    async def test_the_age_of_a_hedge_counts_from_the_open_attempt(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        seconds = await self.seconds_of(self.profiles.put("key", "v"))
+        self.assertAlmostEqual(self.b.requests[-1].options.call_age_millis, 1000 * seconds, delta=5)
+
     async def test_only_the_success_of_the_last_attempt_counts(self) -> None:
         await self.connected()
         self.a.freeze()

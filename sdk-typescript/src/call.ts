@@ -102,6 +102,9 @@ export class Call<R extends Request> {
   /** The number of attempts that may have been applied, and the failure of the first one. */
   private uncertainAttempts = 0;
   private uncertainFailure: QuorateError | undefined;
+  /** When the earliest of those attempts was sent. */
+  private doubtSince = Infinity;
+  private lastNumber = 0;
   /** A failure that holds for all attempts of a transaction. */
   private refusal: QuorateError | undefined;
   private pinnedBoot: bigint | undefined;
@@ -245,7 +248,7 @@ export class Call<R extends Request> {
     const repetition = this.repetition();
     const attempt: NodeAttempt = {
       node,
-      request: numbered(this.request, this.uncertainAttempts + this.open.length + 1),
+      request: numbered(this.request, this.nextNumber()),
       bytes: this.bytes,
       bypassesLimit: this.scope.urgent === true || isUnlimited(this.request),
       limitNumber: 0,
@@ -256,6 +259,8 @@ export class Call<R extends Request> {
       deadline: this.scope.deadline,
       pinnedBoot: this.pinnedBoot,
       boot: undefined,
+      sentAt: Infinity,
+      doubtSince: this.open.reduce((since, { sentAt }) => Math.min(since, sentAt), this.doubtSince),
       lag: undefined,
       needsProof: this.movedFree || repetition === 'applies-twice' || repetition === 'only-confirms',
       outlived: false,
@@ -283,6 +288,16 @@ export class Call<R extends Request> {
     this.open.push(attempt);
     this.newest = attempt;
     node.send(attempt);
+  }
+
+  /**
+   * Owners that a repetition has asked take no lower number any more, and cannot tell equal ones apart. So after a hedge,
+   * the numbers rise even if attempts were refused. That of a linearizable write only counts the attempts in doubt.
+   */
+  private nextNumber(): number {
+    const rises = this.hedged && this.host.ring.typeOf(this.scope.bucket) !== 'linearizable';
+    this.lastNumber = Math.max(this.uncertainAttempts + this.open.length, rises ? this.lastNumber : 0) + 1;
+    return this.lastNumber;
   }
 
   private succeeded(node: Node, response: Response): void {
@@ -425,7 +440,7 @@ export class Call<R extends Request> {
     return this.rules.idempotent === true || type === 'latest' || type === 'set' || type === 'linearizable';
   }
 
-  private recordFailure({ node, boot }: NodeAttempt, error: QuorateError): Failure {
+  private recordFailure({ node, boot, sentAt }: NodeAttempt, error: QuorateError): Failure {
     const failure = { reason: error.reason, sent: boot !== undefined, retryAfterMillis: error.retryAfter };
     this.failedAfterSending ||= failure.sent;
     this.concluded ||= !error.retryable;
@@ -433,6 +448,7 @@ export class Call<R extends Request> {
     if (!unapplied || this.lastFailure?.reason !== 'PRECONDITION_FAILED') this.lastFailure = error;
     if ((isWrite(this.request) || this.request.kind === 'transact_write') && mayHaveApplied(failure) && !unapplied) {
       this.uncertainAttempts++;
+      this.doubtSince = Math.min(this.doubtSince, sentAt);
       this.uncertainFailure ??= error;
       if (isWrite(this.request) && !this.mayRepeatAnywhere()) this.pinnedBoot = boot;
     }

@@ -82,7 +82,7 @@ export function isCompareAndSet(request: Request): boolean {
 export function numbered<R extends Request>(request: R, attempt: number): R {
   if (!isWrite(request) || request.message.options.attempt === attempt) return request;
   const options = { ...request.message.options, attempt };
-  // The node then reports a value that the retry could not remove.
+  // Below level 12, the node then reports a value that the retry could not remove.
   if (isDeleteWithoutContext(request)) options.carried = true;
   return { ...request, message: { ...request.message, options } };
 }
@@ -95,6 +95,16 @@ function isDeleteWithoutContext(request: Request): boolean {
 export function within<R extends Request>(request: R, window: kv.AttemptWindow | undefined): R {
   if (!window || !isWrite(request)) return request;
   return { ...request, message: { ...request.message, options: { ...request.message.options, window } } };
+}
+
+/**
+ * Returns a copy of a write that tells the owners how long ago it may have been applied, unless that time is negative.
+ * The age is rounded up, and at least 1 ms, since 0 means that it is not known.
+ */
+export function aged<R extends Request>(request: R, millis: number): R {
+  if (millis < 0 || !isWrite(request)) return request;
+  const callAgeMillis = Math.min(Math.max(1, Math.ceil(millis)), 2 ** 31 - 1);
+  return { ...request, message: { ...request.message, options: { ...request.message.options, callAgeMillis } } };
 }
 
 /** Returns a write that no node takes for a repetition of this one. */

@@ -22,7 +22,7 @@ export interface Report {
   readonly contested: boolean;
   /** Whether a plain write replaced every write that a majority of the owners had acknowledged before it began. */
   readonly overwrote: boolean;
-  /** Whether a plain write was made a second time, to replace a value that the coordinator had lacked. */
+  /** Always false from cluster level 12 on. Below that level: whether a plain write was made a second time. */
   readonly rewritten: boolean;
 }
 

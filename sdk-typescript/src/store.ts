@@ -263,6 +263,7 @@ export class Store implements SharedWriter {
       carried: false,
       requestId: Buffer.from(randomUUID()),
       attempt: 1,
+      callAgeMillis: 0,
       returnSiblings: false,
     };
   }

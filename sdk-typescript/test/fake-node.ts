@@ -32,6 +32,7 @@ interface Write {
   context?: Buffer;
   options: {
     attempt: number;
+    callAgeMillis?: number;
     requestId: Buffer;
     w?: number;
     carried?: boolean;

@@ -163,7 +163,9 @@ void test('a compare-and-set is hedged as attempt 2 of the same request', async 
   const put = bucket('names').put('key', 'value', IF_CURRENT);
   await pass(DETECTION_MILLIS);
   await put;
-  assert.deepEqual(b.writes[0]?.options, { ...a.writes[0]?.options, attempt: 2 });
+  const callAgeMillis = b.writes[0]?.options.callAgeMillis;
+  assert.ok(callAgeMillis);
+  assert.deepEqual(b.writes[0]?.options, { ...a.writes[0]?.options, attempt: 2, callAgeMillis });
 });
 
 void test("the hedge's refusal is not believed while the first attempt is open", async (context) => {

@@ -18,7 +18,7 @@ async function withTimes(context: TestContext) {
     owners.flatMap(({ operations }) => operations.map((each) => (each.put ?? each.delete ?? each.updateSet)?.options));
   const windows = () =>
     sent().map((options) => options?.window && [options.window.afterMillis ?? 0, options.window.untilMillis]);
-  return { ...started, windows };
+  return { ...started, sent, windows };
 }
 
 void test('a repeated write comes after the open attempt, whose success no longer counts', async (context) => {
@@ -38,6 +38,36 @@ void test('a repeated write comes after the open attempt, whose success no longe
     [0, NOW + 500],
     [NOW + 500, NOW + 1000],
   ]);
+});
+
+void test('a repetition tells the time since the first attempt that may have been applied', async (context) => {
+  const { a, b, bucket, sent } = await withTimes(context);
+  const now = Math.ceil(performance.now());
+  context.mock.method(performance, 'now', () => now + 3 * a.operations.length + 5.5 * b.operations.length);
+  a.plan = [`OVERLOADED@${2 * NOW}`];
+  b.plan = [`QUORUM_NOT_MET@${3 * NOW}`];
+  await bucket('profiles').put('key', 'v');
+  assert.deepEqual(
+    sent().map((options) => options?.callAgeMillis ?? 0),
+    [0, 0, 6],
+  );
+});
+
+void test('after a hedge the numbers keep rising, and the age counts from the open attempt', async (context) => {
+  const { a, b, bucket, pass, sent } = await withTimes(context);
+  a.freeze();
+  b.plan = ['NOT_ENOUGH_REPLICAS_ALIVE'];
+  const write = bucket('profiles').put('key', 'v');
+  await pass(700);
+  await write;
+  assert.deepEqual(
+    sent().map((options) => [options?.attempt, (options?.callAgeMillis ?? 0) > 0]),
+    [
+      [1, false],
+      [2, true],
+      [3, true],
+    ],
+  );
 });
 
 void test('a hedge that hangs is repeated with a later window', async (context) => {

@@ -116,6 +116,7 @@ type WriteOptions struct {
 	KeptExpiry     *KeptExpiry            `protobuf:"bytes,12,opt,name=kept_expiry,json=keptExpiry,proto3" json:"kept_expiry,omitempty"`
 	ExpireTime     *timestamppb.Timestamp `protobuf:"bytes,13,opt,name=expire_time,json=expireTime,proto3" json:"expire_time,omitempty"`
 	Window         *AttemptWindow         `protobuf:"bytes,14,opt,name=window,proto3" json:"window,omitempty"`
+	CallAgeMillis  uint32                 `protobuf:"varint,15,opt,name=call_age_millis,json=callAgeMillis,proto3" json:"call_age_millis,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -246,6 +247,13 @@ func (x *WriteOptions) GetWindow() *AttemptWindow {
 		return x.Window
 	}
 	return nil
+}
+
+func (x *WriteOptions) GetCallAgeMillis() uint32 {
+	if x != nil {
+		return x.CallAgeMillis
+	}
+	return 0
 }
 
 type AttemptWindow struct {
@@ -3148,7 +3156,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x04mode\x18\x04 \x01(\x0e2\x16.quorate.sdkgo.v1.ModeR\x04mode\x12'\n" +
 	"\x0fblocking_repair\x18\x05 \x01(\bR\x0eblockingRepairB\x04\n" +
 	"\x02_rB\x05\n" +
-	"\x03_pr\"\xdb\x04\n" +
+	"\x03_pr\"\x83\x05\n" +
 	"\fWriteOptions\x12?\n" +
 	"\vconsistency\x18\x01 \x01(\x0e2\x1d.quorate.sdkgo.v1.ConsistencyR\vconsistency\x12\x11\n" +
 	"\x01w\x18\x02 \x01(\rH\x00R\x01w\x88\x01\x01\x12\x13\n" +
@@ -3168,7 +3176,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"keptExpiry\x12;\n" +
 	"\vexpire_time\x18\r \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"expireTime\x127\n" +
-	"\x06window\x18\x0e \x01(\v2\x1f.quorate.sdkgo.v1.AttemptWindowR\x06windowB\x04\n" +
+	"\x06window\x18\x0e \x01(\v2\x1f.quorate.sdkgo.v1.AttemptWindowR\x06window\x12&\n" +
+	"\x0fcall_age_millis\x18\x0f \x01(\rR\rcallAgeMillisB\x04\n" +
 	"\x02_wB\x05\n" +
 	"\x03_pw\"U\n" +
 	"\rAttemptWindow\x12!\n" +

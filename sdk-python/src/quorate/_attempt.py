@@ -7,6 +7,7 @@ from typing import Literal
 
 from google.protobuf.message import Message
 
+from ._call_age import CallAge
 from ._errors import QuorateError
 from ._pulse import Pulse
 from ._retry import NOTHING_WRITTEN
@@ -46,6 +47,7 @@ class Attempt:
     extra_millis: int = 0  #: This has lengthened or delayed its window. A repetition could not be applied sooner, so it waits as well.
     cautious: bool = False  #: The call might not be able to leave a faulty node, so this is sent only to one that has just answered.
     held: bool = False  #: It has had to wait for that.
+    call_age: CallAge | None = None  #: This is set if an earlier attempt of its write may have been applied.
 
     @property
     def may_have_written(self) -> bool:

@@ -13,6 +13,7 @@ from google.protobuf.message import Message
 
 from . import _messages as pb
 from ._attempt import UNLIMITED_OPERATIONS, Attempt, Operation
+from ._call_age import CallAge
 from ._errors import QuorateError
 from ._keys import BucketKey, key_text
 from ._node import Node
@@ -91,6 +92,7 @@ class Call(Generic[Response]):
         self._renewed = False  # The write has gone on under a new request id.
         self._unsettled: QuorateError | None = None  # This is the first failure after which the write may have been applied.
         self._only_boot: int | None = None
+        self._age: CallAge | None = None
 
     @property
     def attempt_count(self) -> int:
@@ -121,6 +123,7 @@ class Call(Generic[Response]):
             )
             attempt.bypasses_limit = self.target.urgent or self.operation in UNLIMITED_OPERATIONS
             attempt.windows = windows
+            attempt.call_age = self._age
             attempt.cautious = unrepeatable
             if self._moved_free_at is not None:
                 # The one free move must not be lost on a connection that has failed together with the first.
@@ -262,7 +265,7 @@ class Call(Generic[Response]):
             self._record(router, node, attempt, silence)
             return better
         if isinstance(self._request, _WRITES):
-            self._count_attempt(self._request)
+            self._count_attempt(self._request, attempt)
         self._hedged = node, attempt
         return better
 
@@ -326,7 +329,7 @@ class Call(Generic[Response]):
         request.options.request_id = os.urandom(len(request.options.request_id))
         request.options.attempt = 1
         self.encoded = request.SerializeToString()
-        self._hedged, self._renewed = None, True
+        self._hedged, self._age, self._renewed = None, None, True
 
     def _may_repeat_anywhere(self, router: Router) -> bool:
         """A second write does no harm to a latest value or a set, and the owners of a linearizable key never apply one twice."""
@@ -346,7 +349,7 @@ class Call(Generic[Response]):
         if failure.may_have_written and self._changes_keys() and not self._is_unapplied_repetition(error):
             self._unsettled = self._unsettled or error
             if isinstance(self._request, _WRITES):
-                self._count_attempt(self._request)
+                self._count_attempt(self._request, attempt)
                 self._only_boot = None if self._may_repeat_anywhere(router) else attempt.boot
         elif error.reason == "PRECONDITION_FAILED" and self._is_first_linearizable_retry(router):
             self._unsettled = None
@@ -358,11 +361,12 @@ class Call(Generic[Response]):
             return False
         return router.choose(self._route()) not in (None, *self.tried)
 
-    def _count_attempt(self, request: pb.PutRequest | pb.DeleteRequest | pb.IncrementRequest | pb.UpdateSetRequest) -> None:
+    def _count_attempt(self, request: pb.PutRequest | pb.DeleteRequest | pb.IncrementRequest | pb.UpdateSetRequest, sent: Attempt) -> None:
         """Tells the next node that an earlier attempt may have been applied."""
         request.options.attempt += 1
+        self._age = self._age or CallAge(type(request), sent.since)
         if isinstance(request, pb.DeleteRequest) and not request.context:
-            # The node then reports a value that the retry could not remove.
+            # Below level 12, the node then reports a value that the retry could not remove.
             request.options.carried = True
         self.encoded = request.SerializeToString()
 

@@ -222,6 +222,8 @@ class Pipeline:
         for attempt in batch:
             attempt.boot = self._boot
             attempt.since = now
+            if attempt.call_age:
+                attempt.request += attempt.call_age.encode(now)
             if attempt.windows and self._time_millis:
                 if delay_millis is None:
                     transfer = transfer_millis(sum(each.size for each in batch), state.request_bytes, len(state.ring.members))

@@ -35,7 +35,8 @@ class Report:
         alone: A majority of the owners stored this conditional write, and none of them held another value.
         contested: An owner held another value beside this conditional write.
         overwrote: This plain write replaced every write that a majority of the owners had acknowledged before it began.
-        rewritten: The coordinator made this plain write a second time, to replace a value that only other owners held.
+        rewritten: Always false from cluster level 12 on. Below that level, the coordinator made this plain write a second time, to
+            replace a value that only other owners held.
     """
 
     coordinator: str = ""

@@ -29,6 +29,9 @@ export interface Attempt extends Queued<Attempt> {
   readonly pinnedBoot: bigint | undefined;
   /** The node's boot is recorded here when the request is sent. Until then, nothing can have been written. */
   boot: bigint | undefined;
+  /** When it was sent, and when the first earlier attempt that may have been applied was. Both are Infinity without one. */
+  sentAt: number;
+  readonly doubtSince: number;
   /** The lag of the stream on which it was sent. */
   lag: Lag | undefined;
   /** Whether the call could not leave a node that hangs, or not free. It is held until the node has just answered. */

@@ -20,7 +20,7 @@ import {
 import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv/v1/topology_service.js';
 import type { Moment } from '../moment.js';
 import { FULL_SHARE } from '../order.js';
-import { isTransaction, type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
+import { aged, isTransaction, type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
 import { PATIENCE_MILLIS } from '../retry.js';
 import type { Attempt } from './attempt.js';
 import type { Channel } from './channel.js';
@@ -157,6 +157,7 @@ export class Pipeline {
     const delayMillis = roundTripMillis + transferMillis;
     for (const attempt of attempts) {
       const { request } = attempt;
+      attempt.sentAt = now;
       // A page of a scan or a watch takes long at a healthy node too.
       if (request.kind === 'get' || request.kind === 'query') {
         attempt.overdueAfterMillis = PATIENCE_MILLIS + roundTripMillis;
@@ -187,7 +188,8 @@ export class Pipeline {
           attempt.overdueAfterMillis = PATIENCE_MILLIS + extraMillis;
           attempt.extraPatienceMillis = Math.min(extraMillis, (attempt.deadline - now) / 3);
         }
-        operations.push(operation(this.lastId, within(request, attempt.window), attempt.deadline - now));
+        const leaving = aged(within(request, attempt.window), now - attempt.doubtSince);
+        operations.push(operation(this.lastId, leaving, attempt.deadline - now));
       }
     }
     if (operations.length === 0) return written();

@@ -31,6 +31,7 @@ export interface WriteOptions {
   keptExpiry?: KeptExpiry | undefined;
   expireTime?: Timestamp | undefined;
   window?: AttemptWindow | undefined;
+  callAgeMillis: number;
 }
 
 export interface AttemptWindow {
@@ -370,6 +371,7 @@ function createBaseWriteOptions(): WriteOptions {
     keptExpiry: undefined,
     expireTime: undefined,
     window: undefined,
+    callAgeMillis: 0,
   };
 }
 
@@ -416,6 +418,9 @@ export const WriteOptions: MessageFns<WriteOptions> = {
     }
     if (message.window !== undefined) {
       AttemptWindow.encode(message.window, writer.uint32(114).fork()).join();
+    }
+    if (message.callAgeMillis !== 0) {
+      writer.uint32(120).uint32(message.callAgeMillis);
     }
     return writer;
   },
@@ -543,6 +548,14 @@ export const WriteOptions: MessageFns<WriteOptions> = {
             }
 
             message.window = AttemptWindow.decode(reader, reader.uint32());
+            continue;
+          }
+          case 15: {
+            if (tag !== 120) {
+              break;
+            }
+
+            message.callAgeMillis = reader.uint32();
             continue;
           }
         }

@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  *       all its siblings, whether the resolver or the program made one of them. Values written meanwhile stay as siblings. If the answer held
  *       nothing, nothing is superseded.
  *   <li>{@code put(key, value)} and {@code delete(key)} are <i>plain</i> writes. With the bucket's default policy, {@code overwrite-seen}, they
- *       supersede every write that a majority of the owners had acknowledged before the call, whichever client made it. That needs cluster
- *       level 3, a majority as W, a majority of owners that answer, and a first attempt; {@link Report#overwrote()} confirms it. Otherwise an
- *       earlier value may stay as a sibling. So may a write that overlaps this one.
+ *       supersede every write that a majority of the owners had acknowledged before the call, whichever client made it. That needs a
+ *       majority as W, and {@link Report#overwrote()} confirms it. Without a majority of the owners, a delete is refused, and a sloppy put may
+ *       leave an earlier value as a sibling. So may a write that overlaps this one.
  *   <li>Under every policy, a write without a {@code Versioned} supersedes this client's own last answered write of the key, whose context the
  *       client remembers for up to {@link QuorateClient.Builder#maxCarriedContexts} keys. With the policies {@code sibling} and
  *       {@code reject}, it supersedes nothing that others wrote since, unless {@code returnSiblings} has shown that.

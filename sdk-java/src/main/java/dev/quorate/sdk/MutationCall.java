@@ -33,7 +33,9 @@ abstract class MutationCall<A> extends Call<A> {
     }
 
     final dev.quorate.proto.kv.v1.WriteOptions.Builder optionsOfAttempt() {
-        return wireOptions.setAttempt(1 + attempts.othersInDoubt());
+        return wireOptions
+                .setAttempt(1 + attempts.othersInDoubt())
+                .setCallAgeMillis(attempts.callAgeMillis(engine.nanos()));
     }
 
     @Override

@@ -21,9 +21,9 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
      * later, as {@link #retryable()} tells.
      */
     public enum Reason {
-        /** Fewer than R or W replicas answered in time. A write is not rolled back. Written: maybe. Retry: yes. */
+        /** Fewer than R or W replicas answered in time, or the owners cannot tell whether an earlier attempt was stored. A write is not rolled back. Written: maybe. Retry: yes. */
         QUORUM_NOT_MET,
-        /** Fewer replicas are reachable than R or W requires. Written: no. Retry: yes. */
+        /** Fewer replicas are reachable than R or W requires, or a removal or a condition could not read enough owners. Written: no. Retry: yes. */
         NOT_ENOUGH_REPLICAS_ALIVE,
         /** The node is shutting down or has left the cluster. Written: no. Retry: yes. */
         NODE_DRAINING,

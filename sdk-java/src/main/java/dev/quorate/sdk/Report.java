@@ -18,8 +18,9 @@ import java.util.List;
  * @param contested for a write with a condition: an owner held another value, which is now a sibling. If neither this nor {@code alone} is
  *     set, too few owners could tell, a delete was concurrent, or the cluster is below level 3
  * @param overwrote for a plain write (see {@link Bucket}): it superseded every write that a majority of the owners had acknowledged before it
- *     began. False if W is below a majority, too few owners answered, a retry wrote it, or the cluster is below level 3
- * @param rewritten for a plain write: an owner held a value that the coordinator lacked, so the coordinator wrote a second time to supersede it
+ *     began. False if W is below a majority, or if too few owners answered a sloppy put or add. Below level 12, it is also false if a retry wrote it
+ * @param rewritten always false from level 12 on, where a write is stored once. Below that level: an owner held a value that the coordinator
+ *     lacked, so the coordinator made a plain write a second time
  */
 public record Report(
         String coordinator,

@@ -248,8 +248,8 @@ final class WriteCall<T> extends Call<Versioned<T>> {
 
     // The attempt number counts attempts that may have been applied: it warns the coordinator, and a refused
     // connection is no reason to. A write that says it has seen nothing counts as a later attempt from the
-    // start: only the first attempt of a write without a context may replace what the coordinator holds, and
-    // this one must not.
+    // start, and never has an age: without a context, only a first attempt or one with an age may replace what
+    // the owners hold, and this one must not.
     @Override
     MessageLite request(AttemptExchange leaving) {
         int possiblyApplied = attempts.othersInDoubt();
@@ -257,12 +257,14 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         ByteString context = ifAbsent ? ByteString.EMPTY : context();
         boolean seenNothing =
                 context.isEmpty() && !ifAbsent && explicitContext != null && type() == BucketType.SIBLINGS;
-        // Marked as carried, the retry of a delete reports a value that it could not remove.
+        // Marked as carried, the retry of a delete is plain. Below level 12, it reports a value that it could not
+        // remove.
         boolean repeatsDelete = encoded == null && possiblyApplied > 0;
         wireOptions
                 .setIfAbsent(ifAbsent)
                 .setCarried(explicitContext == null && (repeatsDelete || !context.isEmpty()))
-                .setAttempt((seenNothing ? 2 : 1) + possiblyApplied);
+                .setAttempt((seenNothing ? 2 : 1) + possiblyApplied)
+                .setCallAgeMillis(seenNothing ? 0 : attempts.callAgeMillis(engine.nanos()));
         setWindow(wireOptions, leaving);
         if (encoded == null) {
             return DeleteRequest.newBuilder()

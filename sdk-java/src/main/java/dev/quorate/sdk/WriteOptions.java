@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *     has seen of the key before. Outside linearizable buckets it is not a lock: two writers may both be accepted, and {@link Report#contested()} tells. Both values stay
  *     then, as siblings; {@link Bucket#putIfAbsent(String, Object)} lets at most one writer succeed
  * @param returnSiblings answer with what the coordinator holds after the write, and a context that has seen all of it
- * @param allowDuplicates retry at another node although an earlier attempt may have been applied. Such a retry never replaces another
- *     write, but the key may come to hold the value twice, as siblings, or again after a later write or delete, even if this call has succeeded; without it
- *     the call ends with {@link QuorateException#outcomeUnknown()}
+ * @param allowDuplicates retry at another node although an earlier attempt may have been applied. Such a retry replaces no write that has
+ *     followed that attempt. But unless it is a plain write that a majority of the owners answer, the key may come to hold the value twice, as siblings, or
+ *     again after a later write or delete, even if this call has succeeded. Without this option, the call ends with {@link QuorateException#outcomeUnknown()}
  * @param carryContext whether a write without a context of its own continues this client's previous write of the key (see
  *     {@link Bucket}); false sends it blind, neither waiting for earlier writes of the key nor remembered for later ones
  * @param mode which nodes count

@@ -344,6 +344,15 @@ final class Relay implements AutoCloseable {
         return changed.build();
     }
 
+    /** What the owners recognise a call by, beside its key and its request id. */
+    private static List<Object> contentOf(Operation write) {
+        return List.of(
+                write.getOpCase(),
+                write.getPut().getValue(),
+                write.getUpdateSet().getAddList(),
+                write.getUpdateSet().getRemoveList());
+    }
+
     /** Of the operations since the last call. Only {@code allStreams} and {@code unannounced} count from the start. */
     synchronized JsonObject seen() {
         List<Passed> writes =
@@ -370,6 +379,18 @@ final class Relay implements AutoCloseable {
         JsonArray sortedAttempts = new JsonArray();
         options.stream().map(WriteOptions::getAttempt).sorted().forEach(sortedAttempts::add);
         seen.add("sortedAttempts", sortedAttempts);
+        JsonArray aged = new JsonArray();
+        options.forEach(each -> aged.add(each.getCallAgeMillis() != 0));
+        seen.add("aged", aged);
+        seen.addProperty(
+                "ageMillis",
+                options.stream().mapToInt(WriteOptions::getCallAgeMillis).max().orElse(0));
+        seen.addProperty(
+                "contents",
+                writes.stream()
+                        .map(each -> contentOf(each.operation))
+                        .distinct()
+                        .count());
         seen.add("quorums", quorums(options));
         seen.addProperty(
                 "carried", options.stream().filter(WriteOptions::getCarried).count());

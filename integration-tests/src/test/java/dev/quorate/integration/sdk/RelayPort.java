@@ -172,7 +172,9 @@ final class RelayPort implements AutoCloseable {
             return "OK";
         }
         ErrorInfo error = RelayStream.errorOf(answers.get(0).getError());
-        return error.containsMetadata("needed_millis") ? "MISSED_WINDOW" : error.getReason();
+        // From level 12, a node that the repetition has asked refuses the attempt before it looks at the window.
+        boolean repeated = error.getMetadataOrDefault("cause", "").equals("the client has repeated this write");
+        return repeated || error.containsMetadata("needed_millis") ? "MISSED_WINDOW" : error.getReason();
     }
 
     Fault lasting() {

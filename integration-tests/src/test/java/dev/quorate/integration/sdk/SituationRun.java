@@ -94,7 +94,7 @@ final class SituationRun implements AutoCloseable {
             JsonObject result = lastResultOf(line);
             if (!line.accepts(result)) {
                 // The large fields last, where they are cut off.
-                for (String large : List.of("attempts", "sortedAttempts", "values")) {
+                for (String large : List.of("attempts", "sortedAttempts", "aged", "values")) {
                     Optional.ofNullable(result.remove(large)).ifPresent(field -> result.add(large, field));
                 }
                 failure = String.format("%s%n    gave %.1000s", written.text(), result);

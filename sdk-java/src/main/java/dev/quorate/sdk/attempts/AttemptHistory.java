@@ -16,6 +16,7 @@ public final class AttemptHistory<N extends Target> {
     private List<N> others = List.of();
     private List<N> avoided = List.of();
     private int possiblyApplied;
+    private long doubtSinceNanos;
     private @Nullable Failure mostTelling;
     private @Nullable Failure uncertain;
     private @Nullable N coordinator;
@@ -107,7 +108,11 @@ public final class AttemptHistory<N extends Target> {
     }
 
     /** @param owner the node that has coordinated the attempt; null if that is unknown */
-    void doubt(Failure failure, @Nullable N owner) {
+    void doubt(Attempt<N> attempt, Failure failure, @Nullable N owner) {
+        long sentAtNanos = attempt.sent ? attempt.sentAtNanos : attempt.startNanos;
+        if (possiblyApplied == 0 || sentAtNanos - doubtSinceNanos < 0) {
+            doubtSinceNanos = sentAtNanos;
+        }
         possiblyApplied++;
         if (uncertain == null) {
             uncertain = failure;
@@ -121,6 +126,11 @@ public final class AttemptHistory<N extends Target> {
 
     int possiblyApplied() {
         return possiblyApplied;
+    }
+
+    /** Since the earliest of the attempts that {@link #possiblyApplied} counts was sent; 0 if there is none. */
+    long doubtNanos(long nowNanos) {
+        return possiblyApplied == 0 ? 0 : nowNanos - doubtSinceNanos;
     }
 
     /** Of the first attempt that may have been applied. */

@@ -143,6 +143,19 @@ public final class Attempts<N extends Target> {
         return history.possiblyApplied() + (isUnanswered(main) && isUnanswered(hedge.open()) ? 1 : 0);
     }
 
+    /** For a request that is leaving: the time since the first of {@link #othersInDoubt} was sent, rounded up. It is 0 only if there is none. */
+    public int callAgeMillis(long nowNanos) {
+        if (othersInDoubt() == 0) {
+            return 0;
+        }
+        long openNanos = Math.max(unansweredNanos(main, nowNanos), unansweredNanos(hedge.open(), nowNanos));
+        return CallAge.millisOf(Math.max(history.doubtNanos(nowNanos), openNanos));
+    }
+
+    private static long unansweredNanos(@Nullable Attempt<?> attempt, long nowNanos) {
+        return attempt != null && attempt.isUnanswered() ? nowNanos - attempt.sentAtNanos : 0;
+    }
+
     /** Whether the outcome would be unknown if the call ended now. */
     public boolean mayHaveBeenApplied() {
         return history.isUncertain() || (driver.kind().isWrite() && (isUnanswered(main) || isUnanswered(hedge.open())));
@@ -408,7 +421,7 @@ public final class Attempts<N extends Target> {
         boolean possiblyApplied = driver.kind().isWrite() && RetryPolicy.possiblyApplied(failure);
         if (possiblyApplied) {
             // Any other node than an owner has passed the write on to a coordinator that the client does not know.
-            history.doubt(failure, driver.isOwner(node) ? node : null);
+            history.doubt(attempt, failure, driver.isOwner(node) ? node : null);
         }
         driver.attemptFailed(failure, possiblyApplied);
         if (failure.kind() == Failure.Kind.ANSWERED) {
@@ -750,7 +763,7 @@ public final class Attempts<N extends Target> {
         Failure silence = silence(attempt, "within", nowNanos);
         boolean possiblyApplied = attempt.sent && driver.kind().isWrite();
         if (possiblyApplied) {
-            history.doubt(silence, null);
+            history.doubt(attempt, silence, null);
         }
         driver.attemptFailed(silence, possiblyApplied);
     }

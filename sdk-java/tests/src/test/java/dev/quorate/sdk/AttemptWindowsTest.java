@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -106,6 +108,45 @@ class AttemptWindowsTest {
 
         assertThat(windows()).containsExactly("0-1500", "0-6000", "6000-9000");
         assertThat(sent().map(WriteOptions::getRequestId).distinct()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put", "add"})
+    void aRepetitionTellsTheTimeSinceTheFirstAttemptThatMayHaveBeenApplied(String write) {
+        cluster.type = write.equals("add") ? BucketType.BUCKET_TYPE_SET : BucketType.BUCKET_TYPE_LATEST;
+        Bucket<String> bucket = connect();
+        List<Long> arrivals = new CopyOnWriteArrayList<>();
+        cluster.nodes.forEach(node -> node.reaction = request -> {
+            arrivals.add(cluster.time.nanos());
+            cluster.time.advance(Duration.ofNanos(20_100_000));
+            return switch (arrivals.size()) {
+                case 1 -> missed("OVERLOADED", 5_000);
+                case 2 -> missed("QUORUM_NOT_MET", 7_000);
+                case 3 -> missed("QUORUM_NOT_MET", 20_000);
+                default -> new Reaction.Serve();
+            };
+        });
+        if (write.equals("add")) {
+            bucket.add("k", "book");
+        } else {
+            bucket.put("k", "v");
+        }
+
+        IntUnaryOperator sinceSecond = attempt -> (int) Math.ceil((arrivals.get(attempt) - arrivals.get(1)) / 1e6);
+        assertThat(sent().map(WriteOptions::getCallAgeMillis))
+                .containsExactly(0, 0, sinceSecond.applyAsInt(2), sinceSecond.applyAsInt(3));
+    }
+
+    @Test
+    void aRepeatedWriteOfSiblingsHasAnAgeUnlessItsContextIsEmpty() {
+        cluster.type = BucketType.BUCKET_TYPE_UNSPECIFIED;
+        Bucket<String> bucket = connect(new Reaction.Break(), new Reaction.Serve(), new Reaction.Break());
+
+        bucket.put("plain", "v");
+        bucket.put("beside", Versioned.of("v", Context.EMPTY));
+
+        assertThat(sent().map(options -> options.getAttempt() + " " + (options.getCallAgeMillis() > 0)))
+                .containsExactlyInAnyOrder("1 false", "2 true", "2 false", "3 false");
     }
 
     @Test
