@@ -81,7 +81,9 @@ final class MergingSession {
                 key,
                 kind,
                 (router, envelope) -> router.write(
-                        message(number, change, seen, envelope.attempt()).within(envelope.window()),
+                        message(number, change, seen, envelope.attempt())
+                                .within(envelope.window())
+                                .withCallAge(envelope.callAgeMillis()),
                         envelope.timeout()),
                 call -> {
                     busy = false;

@@ -37,9 +37,15 @@ final class RoutedCall implements Driver<NodeWatch> {
      * What differs between the attempts of a call.
      *
      * @param attempt above 1 if the write may have been applied already
+     * @param callAgeMillis since the first attempt that may have been applied was sent; 0 if there is none
      * @param renewed whether the write goes on under a second request id
      */
-    record Envelope(int attempt, boolean renewed, @Nullable AttemptWindow window, Duration timeout) {}
+    record Envelope(
+            int attempt,
+            int callAgeMillis,
+            boolean renewed,
+            @Nullable AttemptWindow window,
+            Duration timeout) {}
 
     /** An attempt that has left the client. */
     record Sent(int node, long atNanos) {}
@@ -262,7 +268,8 @@ final class RoutedCall implements Driver<NodeWatch> {
             attempts.sent(attempt, client.world.now());
             Duration timeout = Duration.ofNanos(Math.max(MILLI, leftNanos()));
             AttemptWindow window = kind == CallKind.WINDOWED ? windowAt(node, messageBytes) : null;
-            Envelope envelope = new Envelope(1 + attempts.othersInDoubt(), renewed, window, timeout);
+            Envelope envelope = new Envelope(
+                    1 + attempts.othersInDoubt(), attempts.callAgeMillis(client.world.now()), renewed, window, timeout);
             // A connection does not outlast its process, so a later one gets neither what waited nor what was on the
             // line.
             return waiter -> {
