@@ -233,6 +233,79 @@ class BulkWriterTest {
         assertThat(attempts.get(0).getRequestId().isEmpty()).isEqualTo(type.equals("latest"));
     }
 
+    /** So many writes of an import have an unknown outcome, and after the first another client writes the key. */
+    private Run importBesideAnotherClient(String type, int unknownOutcomes) throws IOException {
+        node.level = 12;
+        prepareTyped(type);
+        for (int i = 0; i < unknownOutcomes; i++) {
+            node.writeErrors.add(
+                    FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered"));
+        }
+        node.onWriteError = () -> {
+            node.store("typed", "k", "paid");
+            node.onWriteError = () -> {};
+        };
+        return kvctl("import rows.jsonl --bucket typed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"latest", "set"})
+    void aWriteInDoubtGoesAgainAsTheSameCallAndNoOtherWriteFollows(String type) throws IOException {
+        assertThat(importBesideAnotherClient(type, 1).exitCode()).isZero();
+
+        assertThat(node.writeOptions).extracting(WriteOptions::getAttempt).containsExactly(1, 2);
+        assertThat(node.writeOptions.get(1).getRequestId())
+                .isNotEmpty()
+                .isEqualTo(node.writeOptions.get(0).getRequestId());
+        assertThat(node.writeOptions.get(1).getCallAgeMillis()).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"siblings, 1", "counter, 1", "latest, 4", "set, 4"})
+    @Tag("full")
+    void aWriteThatStaysInDoubtIsNotMadeAnewOverTheValueOfAnotherClient(String type, int attempts) throws IOException {
+        Run run = importBesideAnotherClient(type, attempts);
+
+        assertThat(run.err()).contains("another client has changed it");
+        assertThat(run.exitCode()).isEqualTo(9);
+        assertThat(node.writeOptions).hasSize(attempts);
+        assertThat(node.values("typed", "k")).containsExactly("paid");
+    }
+
+    @Test
+    @Tag("full")
+    void aWriteThatTheOwnersCannotSettleIsMadeAnewIfNoOtherValueHasAppeared() throws IOException {
+        node.level = 12;
+        prepareTyped("latest");
+        node.store("typed", "k", "old");
+        for (int i = 0; i < 4; i++) {
+            node.writeErrors.add(FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "cannot tell"));
+        }
+
+        assertThat(kvctl("import rows.jsonl --bucket typed").exitCode()).isZero();
+
+        assertThat(node.writeOptions).extracting(WriteOptions::getAttempt).containsExactly(1, 2, 3, 4, 1);
+        assertThat(node.values("typed", "k")).containsExactly("v");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"v, v", "paid, v paid"})
+    void theLastCheckRemovesACopyOfTheRowAndLeavesTheValueOfAnotherClient(String appearing, String left)
+            throws IOException {
+        node.level = 12;
+        prepareTyped("siblings");
+        node.unacknowledged.add("k");
+        node.afterPut = () -> {
+            if (node.received(PutRequest.class).size() == 2) {
+                node.store("typed", "k", appearing);
+            }
+        };
+
+        assertThat(kvctl("import rows.jsonl --bucket typed").exitCode()).isZero();
+
+        assertThat(node.values("typed", "k")).containsExactly(left.split(" "));
+    }
+
     /** The first write has an unknown outcome, and another client writes the key before the next attempt reads it. */
     private Run undeleteBesideAnotherClient(String type) throws IOException {
         prepareTyped(type);
@@ -293,7 +366,9 @@ class BulkWriterTest {
     private void prepareTyped(String type) throws IOException {
         node.leadMillis = 9_999_999;
         assertThat(kvctl("bucket create typed --type " + type).exitCode()).isZero();
-        Files.writeString(folder.resolve("rows.jsonl"), "{\"key\":\"k\",\"value\":\"v\"}\n");
+        Files.writeString(
+                folder.resolve("rows.jsonl"),
+                "{\"key\":\"k\",\"value\":\"" + (type.equals("counter") ? "7" : "v") + "\"}\n");
     }
 
     private List<String> windows() {

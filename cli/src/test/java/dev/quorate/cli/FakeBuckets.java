@@ -118,6 +118,9 @@ final class FakeBuckets implements AutoCloseable {
     /** In the topology; empty for the address at which it listens. */
     volatile String adminAddress = "";
 
+    /** Runs after each put of a Pipeline that has reached the store. */
+    volatile Runnable afterPut = () -> {};
+
     volatile int level = 3;
     volatile int replicas = 3;
     /** How far the cluster's time is ahead of the test's clock. */
@@ -445,6 +448,7 @@ final class FakeBuckets implements AutoCloseable {
                     .getDelete());
         }
         MultiWriteResponse.Builder put = outcome(operation.getPut());
+        afterPut.run();
         return put.hasError() ? outcome.setError(put.getError()) : outcome.setPut(put.getPut());
     }
 

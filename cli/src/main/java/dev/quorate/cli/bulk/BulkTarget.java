@@ -66,6 +66,11 @@ public final class BulkTarget {
         return comparison;
     }
 
+    /** Whether the owners recognise a repetition, so that no write in doubt needs to be made anew over what another client has written since. */
+    boolean storesWritesOnce() {
+        return Levels.storeWritesOnce(cluster.topology());
+    }
+
     /** By the cluster's time. */
     Instant now() {
         return cluster.now();

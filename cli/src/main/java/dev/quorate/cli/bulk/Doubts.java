@@ -7,8 +7,8 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.TypeName;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,45 +18,59 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Doubts {
     private static final long MOST_BYTES = 32 << 20;
 
-    private final Map<BulkTarget, Map<ByteString, Row>> rows = new LinkedHashMap<>();
+    /** @param written the values of that row, and of the key's rows since the first doubt */
+    private record Doubt(Row row, KnownValues written) {
+        long heapBytes() {
+            return row.heapBytes() + written.heapBytes();
+        }
+    }
+
+    private final Map<BulkTarget, Map<ByteString, Doubt>> rows = new LinkedHashMap<>();
     private long bytes;
     private long forgotten;
 
     synchronized void note(BulkTarget target, RowBatch batch) {
-        // There, the write that succeeded has voided the earlier attempts.
-        if (target.bucket().type() == TypeName.linearizable) {
+        // There, the write that succeeded has voided or outdated the earlier attempts.
+        TypeName type = target.bucket().type();
+        if (type == TypeName.linearizable || (target.storesWritesOnce() && type != TypeName.siblings)) {
             return;
         }
-        Map<ByteString, Row> kept = rows.computeIfAbsent(target, unused -> new HashMap<>());
+        Map<ByteString, Doubt> kept = rows.computeIfAbsent(target, unused -> new HashMap<>());
         batch.forEachStored((row, doubtful) -> {
-            Row earlier = kept.remove(row.key());
+            Doubt earlier = kept.remove(row.key());
             if (earlier != null) {
                 bytes -= earlier.heapBytes();
             } else if (!doubtful) {
                 return;
             }
-            if (bytes + row.heapBytes() > MOST_BYTES) {
+            Doubt doubt = new Doubt(row, earlier == null ? new KnownValues() : earlier.written());
+            doubt.written().add(row.values());
+            if (bytes + doubt.heapBytes() > MOST_BYTES) {
                 forgotten++;
             } else {
-                bytes += row.heapBytes();
-                kept.put(row.key(), row);
+                bytes += doubt.heapBytes();
+                kept.put(row.key(), doubt);
             }
         });
     }
 
     /**
-     * Reads these keys from all their owners, and stores the last row again where they differ from it.
+     * Reads these keys from all their owners, and stores the last row again where an earlier attempt has appeared.
      *
      * @return the number of keys that are still in doubt
      */
     synchronized long settle(RotatingConnection cluster) throws InterruptedException {
         AtomicLong left = new AtomicLong(forgotten);
-        for (Map.Entry<BulkTarget, Map<ByteString, Row>> kept : rows.entrySet()) {
+        for (Map.Entry<BulkTarget, Map<ByteString, Doubt>> kept : rows.entrySet()) {
             RowBatch batch = new RowBatch(
                     kept.getKey(),
-                    List.copyOf(kept.getValue().values()),
+                    kept.getValue().values().stream().map(Doubt::row).toList(),
                     ReadBack.ALL_OWNERS,
                     new Tally(message -> {}));
+            if (kept.getKey().storesWritesOnce()) {
+                batch.removeOnlyCopies(row ->
+                        Objects.requireNonNull(kept.getValue().get(row.key())).written());
+            }
             try {
                 cluster.patiently(batch::attempt);
             } catch (CommandFailure ownerAway) {

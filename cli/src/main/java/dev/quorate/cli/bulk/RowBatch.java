@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,7 @@ final class RowBatch {
     private final RowListener listener;
     private final List<KeyState> keys;
     private boolean expectsAbsence;
+    private boolean removesOnlyCopies;
 
     /** Why a key is written, which says what the answers mean. */
     private enum Purpose {
@@ -86,6 +88,13 @@ final class RowBatch {
 
         /** The writes of a set that have windows, until they are acknowledged. */
         final Map<Write, WriteAttempts> setWrites = new LinkedHashMap<>();
+
+        /** What the reads have shown while no write was in doubt, and the row's values. */
+        KnownValues known = new KnownValues();
+        /** Whether a read has left values out, so that a later one may show them for the first time. */
+        boolean partlyRead;
+        /** Whether a write has followed a read. The conditional put of a restore has none. */
+        boolean wasPlanned;
 
         // Of the present attempt.
         @Nullable
@@ -120,6 +129,12 @@ final class RowBatch {
     /** Lets the first attempt try conditional puts, which save the reads of keys that are absent. */
     void expectAbsence() {
         expectsAbsence = true;
+    }
+
+    /** The rows are stored already. A key is then written only if it holds more values than its row, and all of them are known. */
+    void removeOnlyCopies(Function<Row, KnownValues> written) {
+        removesOnlyCopies = true;
+        keys.forEach(key -> key.known = written.apply(key.row));
     }
 
     /** Gives each row that its key agrees with, and whether one of its writes may still appear. */
@@ -231,8 +246,11 @@ final class RowBatch {
         Map<ByteString, Sibling> wanted = Comparison.living(key.row.values(), now);
         Holding holding = target.comparison().of(key.row.values(), held, now);
         TypeName type = target.bucket().type();
+        List<KeyWrite> repetitions = target.storesWritesOnce() ? repetitions(key) : List.of();
         if (wanted.isEmpty() && target.policy() != OtherValues.MIRROR) {
             end(key, Result.EMPTY);
+        } else if (removesOnlyCopies && !key.begun && !holdsCopies(key, held, wanted.size())) {
+            end(key, Result.SAME);
         } else if (!key.doubtful && holding == (wanted.isEmpty() ? Holding.NOTHING : Holding.EQUAL)) {
             // After an unknown outcome the key is written again, because what the read shows may be on one disk only.
             end(key, wanted.isEmpty() ? Result.EMPTY : Result.SAME);
@@ -243,6 +261,12 @@ final class RowBatch {
                     key,
                     "it has " + wanted.size() + " values, and a bucket of the type " + type
                             + " holds one; merge them with 'kvctl key resolve', and copy again");
+        } else if (!repetitions.isEmpty()) {
+            key.purpose = Purpose.REPLACE;
+            writes.addAll(repetitions);
+            key.unansweredWrites += repetitions.size();
+        } else if (target.storesWritesOnce() && isWrittenByOthers(key, held)) {
+            fail(key, "another client has changed it after a write with an unknown outcome; read the key");
         } else {
             boolean observes = holding != Holding.NOTHING && (type == TypeName.set || type == TypeName.counter);
             key.purpose = held.getPartial() ? Purpose.REDUCE : observes ? Purpose.REPLACE_OBSERVED : Purpose.REPLACE;
@@ -253,10 +277,50 @@ final class RowBatch {
         }
     }
 
+    /** The writes that go again as they were, because one is in doubt. A new write could replace that of a client which has read the first. */
+    private static List<KeyWrite> repetitions(KeyState key) {
+        if (key.latestValue != null) {
+            key.latestValue.giveUpIfUnsettled();
+            Write write = key.latestValue.writeInDoubt();
+            return write == null ? List.of() : List.of(new KeyWrite(key, write, key.latestValue));
+        }
+        key.setWrites.values().forEach(WriteAttempts::giveUpIfUnsettled);
+        Collection<WriteAttempts> all = key.setWrites.values();
+        boolean repeats =
+                all.stream().anyMatch(WriteAttempts::isInDoubt) && all.stream().noneMatch(WriteAttempts::isGivenUp);
+        return repeats ? setWrites(key) : List.of();
+    }
+
+    private static List<KeyWrite> setWrites(KeyState key) {
+        return key.setWrites.entrySet().stream()
+                .map(each -> new KeyWrite(key, each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    /** Whether a value has appeared since a write in doubt. Until there is such a write, this notes what the key holds. */
+    private static boolean isWrittenByOthers(KeyState key, GetResponse held) {
+        key.partlyRead |= held.getPartial();
+        if (!key.doubtful || !key.wasPlanned) {
+            key.wasPlanned = true;
+            key.known.add(held.getSiblingsList());
+            return false;
+        }
+        key.known.add(key.row.values());
+        return !key.partlyRead && !key.known.containsAll(held.getSiblingsList());
+    }
+
+    private static boolean holdsCopies(KeyState key, GetResponse held, int wanted) {
+        return held.getSiblingsCount() > wanted && key.known.containsAll(held.getSiblingsList());
+    }
+
     /** A write in doubt could still change a key that counts as kept. That of a set is repeated, but a latest value would replace the other one. */
     private void keep(KeyState key, List<KeyWrite> writes) {
         if (key.latestValue != null && key.latestValue.isInDoubt()) {
             fail(key, "it holds another value, which a write with an unknown outcome may still replace; read the key");
+            return;
+        }
+        if (key.setWrites.values().stream().anyMatch(WriteAttempts::isGivenUp)) {
+            fail(key, "it holds other items, and a write with an unknown outcome may have added to them; read the key");
             return;
         }
         List<KeyWrite> repeated = withAttempts(key, List.of());
@@ -275,14 +339,13 @@ final class RowBatch {
     private List<KeyWrite> withAttempts(KeyState key, List<Write> plan) {
         TypeName type = target.bucket().type();
         if (time.isKnown() && type == TypeName.set) {
-            key.setWrites.values().removeIf(attempts -> !attempts.isInDoubt());
-            plan.forEach(write -> key.setWrites.computeIfAbsent(write, unused -> WriteAttempts.ofSet()));
-            return key.setWrites.entrySet().stream()
-                    .map(each -> new KeyWrite(key, each.getKey(), each.getValue()))
-                    .toList();
+            key.setWrites.values().removeIf(attempts -> attempts.writeInDoubt() == null);
+            plan.forEach(write -> key.setWrites.computeIfAbsent(write, unused -> WriteAttempts.withRequestId()));
+            return setWrites(key);
         }
         if (time.isKnown() && type == TypeName.latest && key.latestValue == null) {
-            key.latestValue = WriteAttempts.ofLatestValue();
+            key.latestValue =
+                    target.storesWritesOnce() ? WriteAttempts.withRequestId() : WriteAttempts.withoutRequestId();
         }
         return plan.stream()
                 .map(write -> new KeyWrite(key, write, key.latestValue))

@@ -44,6 +44,9 @@ public final class Levels {
 
     public static final int TRANSACTIONS = 11;
 
+    /** The owners recognise the repetition of a write that one of them has stored. */
+    private static final int OFFERS = 12;
+
     private Levels() {}
 
     public static int of(GetClusterResponse cluster) {
@@ -114,6 +117,10 @@ public final class Levels {
 
     public static void requireRunsAndChanges(Topology topology, String feature) {
         require(RUNS_AND_CHANGES, topology, feature);
+    }
+
+    public static boolean storeWritesOnce(Topology topology) {
+        return topology.getLevel() >= OFFERS;
     }
 
     public static boolean allowExactExpiry(Topology topology) {

@@ -31,6 +31,8 @@ import picocli.CommandLine.Parameters;
             "Without --context, it deletes all values that were acknowledged before it began,"
                     + WriteCommand.PLAIN_TERMS,
             "",
+            "If W is a majority and too few owners answer, such a delete is refused, also in a sloppy bucket. A delete with --context is not.",
+            "",
             "Succeeds also if the key does not exist.",
             "",
             "With --prefix or --partition, it counts the keys and asks before it deletes them. Keys that are written meanwhile may stay. If it stops early, run it again.",

@@ -66,8 +66,9 @@ public final class PutCommand extends WriteCommand {
 
     @Option(
             names = "--if-absent",
-            description = "Fail with exit code 6 if R owners know a value. Unless the bucket is linearizable, two"
-                    + " writers at the same time may both succeed.")
+            description =
+                    "Fail with exit code 6 if R owners know a value, and write nothing if fewer answer. Unless the bucket is linearizable, two"
+                            + " writers at the same time may both succeed.")
     private boolean ifAbsent;
 
     @Option(names = "--if-current", description = WriteCommand.IF_CURRENT)

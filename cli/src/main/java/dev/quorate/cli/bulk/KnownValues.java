@@ -1,0 +1,29 @@
+package dev.quorate.cli.bulk;
+
+import dev.quorate.proto.kv.v1.Sibling;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The values of one key that a command has read before its write, or has written itself. Any other value comes from another client, which may have read the
+ * command's write (import.md I6). Only hashes are kept, since the values of a whole batch may not fit into the heap.
+ */
+final class KnownValues {
+    private static final int BYTES_OF_A_HASH = 48;
+
+    private final Set<Integer> hashes = new HashSet<>();
+
+    void add(List<Sibling> values) {
+        values.forEach(value -> hashes.add(value.getValue().hashCode()));
+    }
+
+    boolean containsAll(List<Sibling> values) {
+        return values.stream()
+                .allMatch(value -> hashes.contains(value.getValue().hashCode()));
+    }
+
+    long heapBytes() {
+        return (long) BYTES_OF_A_HASH * hashes.size();
+    }
+}
