@@ -5,6 +5,9 @@
  * {@code WriteAttempt}. That has the {@code WriteSemantics} of the bucket's type build the record, and commits it while
  * {@code WriteFanOut} sends it to the other owners.
  *
+ * <p>A plain write, and one of a set, has an {@code OfferedWrite} between building and committing, which lets a second owner check and store the record
+ * first. For a repetition, it asks the owners whether they hold an earlier attempt. docs/internals/offers.md has the rules.
+ *
  * <p>The writes of a new bucket type need a class that implements {@code WriteSemantics}, and a line in
  * {@code SemanticsByType}. {@code LatestWrites} is the shortest example. ARCHITECTURE.md lists the steps in the other
  * packages.
