@@ -9,6 +9,7 @@ import static dev.quorate.core.OfferWorld.isOffer;
 import static dev.quorate.core.OfferWorld.isQuestionTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
@@ -199,6 +200,36 @@ class RepeatedWritesTest {
 
         assertThat(failure(repetition).kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
         assertThat(world.values(world.a)).containsExactly("later");
+    }
+
+    @Test
+    void ownersThatHaveDroppedCallsForRoomCannotTell() {
+        OfferWorld world = new OfferWorld(BucketType.LATEST);
+        world.without(List.of(world.c), () -> answer(world.begin(world.a, "v")));
+        world.cluster.node(world.a).crash();
+        for (long call = 1; call <= 1 << 22; call++) {
+            world.replica(world.b).calls().note(call, PeerReply.CallVerdict.STORED);
+        }
+
+        assertThat(failure(world.repeat(world.c, "v")).kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
+        assertThat(world.count("recent_calls_evicted_total")).isPositive();
+    }
+
+    @Test
+    void anOwnerThatHasDroppedFencesForRoomTakesNoOlderOffer() {
+        OfferWorld world = new OfferWorld(BucketType.SET);
+        world.holdOnly(message -> isOffer(message) && message.from().equals(world.a) && message.to().equals(world.b));
+        begun(world.begin(world.a, "v"));
+        world.cluster.pass(Duration.ofMillis(2));
+        world.without(List.of(world.a), () -> answer(world.repeat(world.c, "v")));
+        for (long call = 1; call <= 1 << 16; call++) {
+            world.replica(world.c).fences().raise(call, 2);
+        }
+
+        world.cluster.pass(HEDGE);
+
+        world.assertStoredOnce("v");
+        assertThat(world.count("call_fences_evicted_total")).isEqualTo(1);
     }
 
     @Test

@@ -60,14 +60,10 @@ public final class RecentCalls {
     private long offersSince = Long.MAX_VALUE;
 
     RecentCalls(LocalReplica local) {
-        this(local, local.range().share(MAX_CALLS));
-    }
-
-    RecentCalls(LocalReplica local, int maxCalls) {
         this.node = local.node();
         this.records = local.records();
         this.keptNanos = local.config().maxTimeout().toNanos() + TRANSIT_NANOS;
-        this.maxChunks = Math.max(1, maxCalls / CHUNK_CALLS);
+        this.maxChunks = Math.max(1, local.range().share(MAX_CALLS) / CHUNK_CALLS);
         this.evicted = node.metrics()
                 .counter("recent_calls_evicted_total", "Stored calls forgotten before replication.maxTimeout");
         if (node.ring().state().allows(Feature.OFFERS)) {

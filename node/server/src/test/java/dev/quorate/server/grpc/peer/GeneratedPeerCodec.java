@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.proto.peer.v1.OfferOutcome;
+import dev.quorate.proto.peer.v1.Offered;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
@@ -19,6 +21,7 @@ import java.time.Duration;
 
 /** Converts through the generated classes, as the reference for the messages that have their own code, and for tests that play a peer. */
 final class GeneratedPeerCodec {
+    private static final String OUTCOME = "OFFER_OUTCOME_";
     private static final Replicated REPLICATED = Replicated.getDefaultInstance();
 
     private GeneratedPeerCodec() {}
@@ -28,6 +31,8 @@ final class GeneratedPeerCodec {
                 PeerOperation.newBuilder().setId(id).setTimeoutMicros((int) (timeout.toNanos() / 1000));
         if (request instanceof PeerRequest.Replicate replicate) {
             operation.setReplicate(replicate(replicate));
+        } else if (request instanceof PeerRequest.Offer offer) {
+ operation.setReplicate(replicate(offer.write()).toBuilder().setOfferedAttempt(offer.attempt()).setOfferAgeMillis(offer.ageMillis()));
         } else if (request instanceof PeerRequest.Read read) {
             Read.Builder message = Read.newBuilder()
                     .setKey(PeerCodec.key(read.key()))
@@ -74,6 +79,8 @@ final class GeneratedPeerCodec {
                                     .setAlone(stored.contest() == Contest.ALONE)
                                     .setBeside(stored.contest() == Contest.CONTESTED)
                                     .build());
+        } else if (reply instanceof PeerReply.Offered offered) {
+ answer.setOffered(Offered.newBuilder().setOutcome(OfferOutcome.valueOf(OUTCOME + offered)));
         } else if (reply instanceof PeerReply.ReadReply read) {
             ReadReply.Builder message = ReadReply.newBuilder();
             if (read.object() != null) {
@@ -90,6 +97,7 @@ final class GeneratedPeerCodec {
 
     static PeerReply reply(PeerAnswer answer) {
         return switch (answer.getAnswerCase()) {
+            case OFFERED -> PeerReply.Offered.valueOf(answer.getOffered().getOutcome().name().replace(OUTCOME, ""));
             case REPLICATED ->
                 new PeerReply.Replicated(PeerCodec.contest(
                         answer.getReplicated().getAlone(),
@@ -120,7 +128,7 @@ final class GeneratedPeerCodec {
                 .setExpiresAt(request.expiresAtHybridTime())
                 .setAsOf(request.asOf())
                 .setConditional(request.conditional())
-                .setChangedSeconds(request.changedSeconds())
+                .setChangedSeconds(request.changedSeconds()).setCall(request.call()).setOverwrites(request.overwrites())
                 .setRowEpoch(request.rowEpoch());
         MoveAttempt handover = request.moveAttempt();
         if (handover != null) {
@@ -129,7 +137,7 @@ final class GeneratedPeerCodec {
         return message.build();
     }
 
-    private static PeerRequest.Replicate replicate(Replicate message) {
+    private static PeerRequest replicate(Replicate message) {
         PeerRequest.Cause cause = switch (message.getCause()) {
             case REPLICATE_CAUSE_CLIENT -> PeerRequest.Cause.CLIENT;
             case REPLICATE_CAUSE_READ_REPAIR -> PeerRequest.Cause.READ_REPAIR;
@@ -139,7 +147,7 @@ final class GeneratedPeerCodec {
             case REPLICATE_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
                 throw new IllegalArgumentException("an object sent for no known cause");
         };
-        return new PeerRequest.Replicate(
+        PeerRequest.Replicate write = new PeerRequest.Replicate(
                 PeerCodec.key(message.getKey()),
                 PeerCodec.object(message.getObject()),
                 cause,
@@ -149,7 +157,8 @@ final class GeneratedPeerCodec {
                 message.hasHandover() ? PeerCodec.handover(message.getHandover()) : null,
                 message.getAsOf(),
                 message.getConditional(),
-                PeerCodec.notNegative(message.getChangedSeconds()));
+                PeerCodec.notNegative(message.getChangedSeconds()), message.getCall(), message.getOverwrites());
+ return message.getOfferedAttempt() == 0 ? write : new PeerRequest.Offer(write, PeerCodec.notNegative(message.getOfferedAttempt()), PeerCodec.notNegative(message.getOfferAgeMillis()));
     }
 
     private static Vote message(PeerRequest.Vote request) {

@@ -162,6 +162,24 @@ class PeerGrpcServiceTest {
     }
 
     @Test
+    void aTakenOfferGetsItsSecondAnswerAndNoThird() throws Exception {
+        Caller caller = new Caller();
+        caller.greet();
+        caller.out.onNext(ExchangeRequest.newBuilder()
+                .addOperations(GeneratedPeerCodec.operation(11, REQUEST, Duration.ofSeconds(30)))
+                .build());
+        Asked offer = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+
+        loop.execute(() -> {
+            offer.answer().accept(PeerReply.Offered.TAKEN);
+            offer.answer().accept(PeerReply.Replicated.INSTANCE);
+            offer.answer().accept(PeerReply.Offered.TAKEN);
+        });
+
+        assertThat(caller.next().getAnswersList()).extracting(GeneratedPeerCodec::reply).containsExactly(PeerReply.Offered.TAKEN, PeerReply.Replicated.INSTANCE);
+    }
+
+    @Test
     void anAnswerThatThePeerCannotReceiveBecomesARefusal() throws Exception {
         Caller caller = new Caller();
         caller.greet();

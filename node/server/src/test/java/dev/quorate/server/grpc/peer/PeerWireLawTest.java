@@ -7,6 +7,7 @@ import static dev.quorate.server.grpc.wire.Encodings.outcome;
 import static dev.quorate.server.grpc.wire.Encodings.specified;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.proto.peer.v1.Offered;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.quorate.core.Seeds;
@@ -151,7 +152,7 @@ class PeerWireLawTest {
             assertThat(seen)
                     .contains(
                             PeerRequest.Read.class,
-                            PeerRequest.Replicate.class,
+                            PeerRequest.Replicate.class, PeerRequest.Offer.class, PeerReply.Offered.class,
                             PeerRequest.Vote.class,
                             PeerRequest.CatchUp.class,
                             PeerReply.ReadReply.class,
@@ -221,7 +222,8 @@ class PeerWireLawTest {
         assertHasOnly(Read.getDescriptor(), "key standing_for row_epoch for_touch handover");
         assertHasOnly(
                 Replicate.getDescriptor(),
-                "key object cause hint_for expires_at row_epoch as_of conditional changed_seconds handover");
+                "key object cause hint_for expires_at row_epoch as_of conditional changed_seconds call overwrites offered_attempt offer_age_millis handover");
+ assertHasOnly(Offered.getDescriptor(), "outcome");
         assertHasOnly(Vote.getDescriptor(), "key object row_epoch as_of known_ballot adds_value");
         assertHasOnly(ReadReply.getDescriptor(), "object");
         assertHasOnly(Replicated.getDescriptor(), "beside alone");
