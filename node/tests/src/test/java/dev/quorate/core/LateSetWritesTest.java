@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No attempt of an acknowledged write of a set undoes a later write. */
+/** No attempt of an acknowledged write of a set undoes a later write. Most tests run without offers, so that windows and marks alone must see to that. */
 class LateSetWritesTest {
     private static final Mutation ADD = new Mutation.SetUpdate(List.of(Bytes.utf8("book")), List.of());
     private static final Mutation REMOVE = new Mutation.SetUpdate(List.of(), List.of(Bytes.utf8("book")));
@@ -34,13 +34,13 @@ class LateSetWritesTest {
     private long startMillis;
 
     LateSetWritesTest() {
-        start(Feature.LATEST_LEVEL);
+        start(Feature.OFFERS.level() - 1);
     }
 
-    /** The hybrid clocks are ahead after a start. */
+    /** The hybrid clocks are ahead after a start, and owners cannot tell of earlier calls. */
     private void start(int level) {
         world = new MergingWorld(BucketType.SET, level);
-        pass(30_000);
+        pass(32_000);
         startMillis = world.replica(world.a).node().clock().wallMillis();
     }
 
@@ -258,6 +258,50 @@ class LateSetWritesTest {
 
         assertThat(storedAt(world.b).context().covers(storedAt(world.a).dots().get(0)))
                 .isTrue();
+    }
+
+    @Test
+    void withOffersAMarkStopsAnAttemptWhoseCallTheOwnersHaveForgotten() {
+        start(Feature.LATEST_LEVEL);
+        pass(600);
+        world.without(world.a, () -> {
+            world.wrote(world.b, attempt("add", 2, ADD));
+            world.remove(world.b, "book");
+        });
+        pass(40_000);
+        world.restart(world.b);
+        world.restart(world.c);
+        world.cluster.node(world.a).clockAhead = Duration.ofMillis(-40_600);
+
+        assertThat(world.refused(world.a, attempt("add", 1, ADD)).neededMillis())
+                .isPositive();
+        assertThat(world.values()).isEmpty();
+    }
+
+    @Test
+    void withOffersAnAddTravelsWithTheMarksThatItsCoordinatorHadMissed() {
+        start(Feature.LATEST_LEVEL);
+        pass(600);
+        world.without(world.a, () -> world.wrote(world.b, attempt("first", 2, ADD)));
+
+        world.add(world.a, "pen");
+
+        assertThat(RepetitionMarks.count(storedAt(world.a).context())).isOne();
+        assertThat(world.cluster.node(world.a).count("offers_rebuilt_total")).isOne();
+    }
+
+    @Test
+    void withOffersTheRepetitionsThatOverlapCountTowardsTheLimitOfMarks() {
+        start(Feature.LATEST_LEVEL);
+        pass(600);
+        world.holdHintsAnd(message -> message.request() instanceof PeerRequest.Offer);
+
+        for (int call = 0; call <= RepetitionMarks.MOST_RECENT; call++) {
+            ClientCalls.begun(ClientCalls.write(world.cluster, world.b, attempt("call" + call, 2, ADD)));
+        }
+
+        assertThat(world.cluster.node(world.b).count("set_repetitions_refused_total"))
+                .isOne();
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
 import java.time.Duration;
 import java.util.List;
@@ -194,6 +195,18 @@ class PartitionedWritesTest {
         assertThat(failure(set.send(set.a, set.swap(1, "in", "out"))).kind())
                 .isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
         assertThat(failure(counter.begin(counter.a, "1")).kind()).isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SET", "COUNTER"})
+    void aRemovalWhoseReadTimesOutIsRefused(BucketType type) {
+        OfferWorld world = sloppy(type);
+        world.holdOnly(message -> message.request() instanceof PeerRequest.Read);
+
+        var delete = world.begin(world.a, null);
+        world.cluster.pass(Duration.ofMillis(1_100));
+
+        assertThat(failure(delete).kind()).isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
     }
 
     @Test

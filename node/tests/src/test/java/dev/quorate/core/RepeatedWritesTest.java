@@ -9,12 +9,12 @@ import static dev.quorate.core.OfferWorld.isOffer;
 import static dev.quorate.core.OfferWorld.isQuestionTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
@@ -218,7 +218,9 @@ class RepeatedWritesTest {
     @Test
     void anOwnerThatHasDroppedFencesForRoomTakesNoOlderOffer() {
         OfferWorld world = new OfferWorld(BucketType.SET);
-        world.holdOnly(message -> isOffer(message) && message.from().equals(world.a) && message.to().equals(world.b));
+        world.holdOnly(message -> isOffer(message)
+                && message.from().equals(world.a)
+                && message.to().equals(world.b));
         begun(world.begin(world.a, "v"));
         world.cluster.pass(Duration.ofMillis(2));
         world.without(List.of(world.a), () -> answer(world.repeat(world.c, "v")));

@@ -13,7 +13,9 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -22,9 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A delete does not succeed while one faulty node, its coordinator, keeps it from removing what was acknowledged. */
+/** Below the level of majority removals, a delete does not succeed while one faulty node, its coordinator, keeps it from removing what was acknowledged. */
 class UnreadOwnersTest {
-    private LifecycleWorld world = new LifecycleWorld();
+    private static final int LEVEL = Feature.MAJORITY_REMOVALS.level() - 1;
+
+    private LifecycleWorld world = new LifecycleWorld(Bucket.DEFAULT_NAME, LEVEL);
 
     private CompletableFuture<Result<ClientAnswer>> deleteAtB() {
         return ClientCalls.write(
@@ -67,7 +71,7 @@ class UnreadOwnersTest {
     @ParameterizedTest
     @EnumSource(names = {"SET", "COUNTER"})
     void aRemovalWhoseReadTimesOutIsRefused(BucketType type) {
-        MergingWorld merging = new MergingWorld(type);
+        MergingWorld merging = new MergingWorld(type, LEVEL);
         world = merging;
         world.without(world.b, () -> {
             if (type == BucketType.SET) {
@@ -91,7 +95,7 @@ class UnreadOwnersTest {
     @ParameterizedTest
     @EnumSource(names = {"SIBLINGS", "SET", "COUNTER"})
     void withoutAMajorityOfOwnersASloppyDeleteSucceeds(BucketType type) {
-        world = type == BucketType.SIBLINGS ? world : new MergingWorld(type);
+        world = type == BucketType.SIBLINGS ? world : new MergingWorld(type, LEVEL);
         world.cluster.node(world.a).disconnect();
         world.cluster.node(world.c).disconnect();
 
@@ -101,7 +105,7 @@ class UnreadOwnersTest {
     @ParameterizedTest
     @EnumSource(names = {"SIBLINGS", "SET", "COUNTER"})
     void soDoesOneOnTheSmallerSideOfALastingPartition(BucketType type) {
-        world = type == BucketType.SIBLINGS ? world : new MergingWorld(type);
+        world = type == BucketType.SIBLINGS ? world : new MergingWorld(type, LEVEL);
         world.cluster.isolate(world.b.number(), world.d.number());
         world.cluster.pass(Duration.ofSeconds(10));
 

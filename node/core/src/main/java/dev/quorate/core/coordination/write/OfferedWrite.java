@@ -213,7 +213,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
                 withoutPartner();
                 return false;
             }
-            attempt.refused(refusal(EnumSet.noneOf(Refusal.class)));
+            attempt.refused(attempt.quorum().explain(refusal(EnumSet.noneOf(Refusal.class))));
             return true;
         }
         OpenOffers.OpenOffer entry = new OpenOffers.OpenOffer(

@@ -343,6 +343,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
         return command.localQuorum() ? coordinator.datacenter.near(readers) : readers;
     }
 
+    WriteQuorum quorum() {
+        return fanOut.quorum();
+    }
+
     long rowEpoch() {
         return fanOut.rowEpoch();
     }

@@ -1,12 +1,12 @@
 package dev.quorate.server.grpc.peer;
 
-import dev.quorate.proto.peer.v1.OfferOutcome;
-import dev.quorate.proto.peer.v1.Offered;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.version.Ballots;
+import dev.quorate.proto.peer.v1.OfferOutcome;
+import dev.quorate.proto.peer.v1.Offered;
 import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.Read;
@@ -32,7 +32,9 @@ final class GeneratedPeerCodec {
         if (request instanceof PeerRequest.Replicate replicate) {
             operation.setReplicate(replicate(replicate));
         } else if (request instanceof PeerRequest.Offer offer) {
- operation.setReplicate(replicate(offer.write()).toBuilder().setOfferedAttempt(offer.attempt()).setOfferAgeMillis(offer.ageMillis()));
+            operation.setReplicate(replicate(offer.write()).toBuilder()
+                    .setOfferedAttempt(offer.attempt())
+                    .setOfferAgeMillis(offer.ageMillis()));
         } else if (request instanceof PeerRequest.Read read) {
             Read.Builder message = Read.newBuilder()
                     .setKey(PeerCodec.key(read.key()))
@@ -80,7 +82,7 @@ final class GeneratedPeerCodec {
                                     .setBeside(stored.contest() == Contest.CONTESTED)
                                     .build());
         } else if (reply instanceof PeerReply.Offered offered) {
- answer.setOffered(Offered.newBuilder().setOutcome(OfferOutcome.valueOf(OUTCOME + offered)));
+            answer.setOffered(Offered.newBuilder().setOutcome(OfferOutcome.valueOf(OUTCOME + offered)));
         } else if (reply instanceof PeerReply.ReadReply read) {
             ReadReply.Builder message = ReadReply.newBuilder();
             if (read.object() != null) {
@@ -97,7 +99,9 @@ final class GeneratedPeerCodec {
 
     static PeerReply reply(PeerAnswer answer) {
         return switch (answer.getAnswerCase()) {
-            case OFFERED -> PeerReply.Offered.valueOf(answer.getOffered().getOutcome().name().replace(OUTCOME, ""));
+            case OFFERED ->
+                PeerReply.Offered.valueOf(
+                        answer.getOffered().getOutcome().name().replace(OUTCOME, ""));
             case REPLICATED ->
                 new PeerReply.Replicated(PeerCodec.contest(
                         answer.getReplicated().getAlone(),
@@ -128,7 +132,9 @@ final class GeneratedPeerCodec {
                 .setExpiresAt(request.expiresAtHybridTime())
                 .setAsOf(request.asOf())
                 .setConditional(request.conditional())
-                .setChangedSeconds(request.changedSeconds()).setCall(request.call()).setOverwrites(request.overwrites())
+                .setChangedSeconds(request.changedSeconds())
+                .setCall(request.call())
+                .setOverwrites(request.overwrites())
                 .setRowEpoch(request.rowEpoch());
         MoveAttempt handover = request.moveAttempt();
         if (handover != null) {
@@ -157,8 +163,15 @@ final class GeneratedPeerCodec {
                 message.hasHandover() ? PeerCodec.handover(message.getHandover()) : null,
                 message.getAsOf(),
                 message.getConditional(),
-                PeerCodec.notNegative(message.getChangedSeconds()), message.getCall(), message.getOverwrites());
- return message.getOfferedAttempt() == 0 ? write : new PeerRequest.Offer(write, PeerCodec.notNegative(message.getOfferedAttempt()), PeerCodec.notNegative(message.getOfferAgeMillis()));
+                PeerCodec.notNegative(message.getChangedSeconds()),
+                message.getCall(),
+                message.getOverwrites());
+        return message.getOfferedAttempt() == 0
+                ? write
+                : new PeerRequest.Offer(
+                        write,
+                        PeerCodec.notNegative(message.getOfferedAttempt()),
+                        PeerCodec.notNegative(message.getOfferAgeMillis()));
     }
 
     private static Vote message(PeerRequest.Vote request) {

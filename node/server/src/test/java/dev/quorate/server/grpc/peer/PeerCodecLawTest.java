@@ -258,9 +258,15 @@ class PeerCodecLawTest {
                         random.nextBoolean());
             case 6 -> new PeerRequest.GossipRound(anyDigest(random));
             case 7 -> new PeerRequest.GossipDelta(anyNews(random));
-case 0 -> anyReplicate(random);
-case 23 -> new PeerRequest.Offer(anyReplicate(random), 1 + random.nextInt(5), random.nextInt(1000));
-case 24 -> new PeerRequest.FindCall(anyKey(random), random.nextInt(100), random.nextLong(), random.nextInt(5), random.nextInt(40_000));
+            case 0 -> anyReplicate(random);
+            case 23 -> new PeerRequest.Offer(anyReplicate(random), 1 + random.nextInt(5), random.nextInt(1000));
+            case 24 ->
+                new PeerRequest.FindCall(
+                        anyKey(random),
+                        random.nextInt(100),
+                        random.nextLong(),
+                        random.nextInt(5),
+                        random.nextInt(40_000));
             case 1 ->
                 new PeerRequest.Read(
                         anyKey(random),
@@ -424,23 +430,28 @@ case 24 -> new PeerRequest.FindCall(anyKey(random), random.nextInt(100), random.
     }
 
     private static PeerRequest.Replicate anyReplicate(Random random) {
- return new PeerRequest.Replicate(
-                        anyKey(random),
-                        anyObject(random),
-                        PeerRequest.Cause.values()[random.nextInt(PeerRequest.Cause.values().length)],
-                        anyNodeOrNone(random),
-                        random.nextBoolean() ? PeerRequest.Replicate.NEVER : random.nextLong(),
-                        random.nextInt(100),
-                        random.nextBoolean() ? null : anyHandover(random),
-                        random.nextLong(),
-                        random.nextBoolean(),
-                        random.nextInt(3), random.nextLong(), random.nextBoolean());
-}
+        return new PeerRequest.Replicate(
+                anyKey(random),
+                anyObject(random),
+                PeerRequest.Cause.values()[random.nextInt(PeerRequest.Cause.values().length)],
+                anyNodeOrNone(random),
+                random.nextBoolean() ? PeerRequest.Replicate.NEVER : random.nextLong(),
+                random.nextInt(100),
+                random.nextBoolean() ? null : anyHandover(random),
+                random.nextLong(),
+                random.nextBoolean(),
+                random.nextInt(3),
+                random.nextLong(),
+                random.nextBoolean());
+    }
 
     static PeerReply anyReply(Random random) {
         return switch (random.nextInt(26)) {
-case 24 -> PeerReply.Offered.values()[random.nextInt(PeerReply.Offered.values().length)];
-case 25 -> new PeerReply.CallFound(PeerReply.CallVerdict.values()[random.nextInt(PeerReply.CallVerdict.values().length)], random.nextBoolean() ? null : anyObject(random));
+            case 24 -> PeerReply.Offered.values()[random.nextInt(PeerReply.Offered.values().length)];
+            case 25 ->
+                new PeerReply.CallFound(
+                        PeerReply.CallVerdict.values()[random.nextInt(PeerReply.CallVerdict.values().length)],
+                        random.nextBoolean() ? null : anyObject(random));
             case 23 -> {
                 SortedMap<Integer, PeerReply.Refusal> refused = new TreeMap<>();
                 PeerReply.Refusal[] all = PeerReply.Refusal.values();

@@ -176,7 +176,9 @@ class PeerGrpcServiceTest {
             offer.answer().accept(PeerReply.Offered.TAKEN);
         });
 
-        assertThat(caller.next().getAnswersList()).extracting(GeneratedPeerCodec::reply).containsExactly(PeerReply.Offered.TAKEN, PeerReply.Replicated.INSTANCE);
+        assertThat(caller.next().getAnswersList())
+                .extracting(GeneratedPeerCodec::reply)
+                .containsExactly(PeerReply.Offered.TAKEN, PeerReply.Replicated.INSTANCE);
     }
 
     @Test

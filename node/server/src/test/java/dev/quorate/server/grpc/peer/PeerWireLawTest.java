@@ -7,7 +7,6 @@ import static dev.quorate.server.grpc.wire.Encodings.outcome;
 import static dev.quorate.server.grpc.wire.Encodings.specified;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.proto.peer.v1.Offered;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.quorate.core.Seeds;
@@ -15,6 +14,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.proto.peer.v1.ExchangeRequest;
 import dev.quorate.proto.peer.v1.ExchangeResponse;
+import dev.quorate.proto.peer.v1.Offered;
 import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.proto.peer.v1.PeerKey;
@@ -152,7 +152,9 @@ class PeerWireLawTest {
             assertThat(seen)
                     .contains(
                             PeerRequest.Read.class,
-                            PeerRequest.Replicate.class, PeerRequest.Offer.class, PeerReply.Offered.class,
+                            PeerRequest.Replicate.class,
+                            PeerRequest.Offer.class,
+                            PeerReply.Offered.class,
                             PeerRequest.Vote.class,
                             PeerRequest.CatchUp.class,
                             PeerReply.ReadReply.class,
@@ -223,7 +225,7 @@ class PeerWireLawTest {
         assertHasOnly(
                 Replicate.getDescriptor(),
                 "key object cause hint_for expires_at row_epoch as_of conditional changed_seconds call overwrites offered_attempt offer_age_millis handover");
- assertHasOnly(Offered.getDescriptor(), "outcome");
+        assertHasOnly(Offered.getDescriptor(), "outcome");
         assertHasOnly(Vote.getDescriptor(), "key object row_epoch as_of known_ballot adds_value");
         assertHasOnly(ReadReply.getDescriptor(), "object");
         assertHasOnly(Replicated.getDescriptor(), "beside alone");
