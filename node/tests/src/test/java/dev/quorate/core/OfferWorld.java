@@ -60,7 +60,7 @@ final class OfferWorld {
     Duration life;
 
     private final BucketType type;
-    private final Key key = new Key(3, Bytes.utf8("k"));
+    final Key key = new Key(3, Bytes.utf8("k"));
     private final KeyHash hash;
     private final Map<String, Set<Dot>> copies = new TreeMap<>();
 

@@ -12,6 +12,8 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.AttemptWindow;
+import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
@@ -19,6 +21,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +82,32 @@ class PartitionedWritesTest {
         world.cluster.pass(Duration.ofMillis(500));
 
         assertThat(answer(write).report().fallbacks()).isEqualTo(1);
+    }
+
+    /** The add is coordinated by an owner that has missed the touch, or by a fallback that holds the item for an owner. */
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void anAddWithoutAMajorityKeepsAnItemWhoseTouchItHasMissed(boolean atFallback) {
+        OfferWorld world = sloppy(BucketType.SET);
+        NodeId[] few = {atFallback ? world.others.get(1) : world.a, world.others.get(0)};
+        world.life = Duration.ofSeconds(5);
+        world.without(atFallback ? List.of(world.a) : List.of(), () -> world.put(world.b, "book"));
+        world.life = null;
+        world.cluster.pass(Duration.ofMillis(200));
+        world.isolate(few);
+        OptionalInt none = OptionalInt.empty();
+        ClientGet touch = new ClientGet(
+                MergingWorld.TYPED, world.key.bytes(), Consistency.DEFAULT, none, none, null, Duration.ofHours(1));
+        var touched = world.cluster.node(world.b).core().router().get(touch, null);
+        world.cluster.pass(Duration.ofSeconds(10));
+        assertThat(ClientCalls.texts(answer(touched.toCompletableFuture()))).containsExactly("book");
+
+        NodeId coordinator = world.recordOf(few[0]) != null ? few[0] : few[1];
+        assertThat(world.recordOf(coordinator)).isNotNull();
+        world.put(coordinator, "pen");
+
+        world.settle();
+        assertThat(ClientCalls.texts(world.get(world.c, 3))).containsExactly("book", "pen");
     }
 
     @Test

@@ -201,7 +201,10 @@ final class MergingClients implements RestorableKey {
             judge(read, answer.siblings(), answer.partial());
             if (touch != null) {
                 met("touches");
-                history.touched(read, elements(answer.siblings()), touch.toNanos(), bucket.longestLifeSeconds() == 0);
+                boolean lasts = bucket.longestLifeSeconds() == 0
+                        && (bucket.type() == BucketType.LATEST
+                                || stage.fleet().clusters().size() == 1);
+                history.touched(read, elements(answer.siblings()), touch.toNanos(), lasts);
             }
             then.run();
         });

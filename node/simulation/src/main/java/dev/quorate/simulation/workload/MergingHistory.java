@@ -125,13 +125,12 @@ final class MergingHistory {
         openTouches++;
     }
 
-    void touched(NotedRead touch, List<String> shown, long lifeNanos, boolean unlimited) {
+    /** @param lasts false if a longest life, or a write to a set in a linked cluster, may end the elements earlier */
+    void touched(NotedRead touch, List<String> shown, long lifeNanos, boolean lasts) {
         openTouches--;
         touchedUntilNanos = Math.max(touchedUntilNanos, touch.endedNanos + lifeNanos);
         for (NotedWrite write : writes) {
-            // In a set, a write that could not read the touch may drop the item at its former expiry.
-            if (type == BucketType.LATEST
-                    && unlimited
+            if (lasts
                     && write.adds != null
                     && shown.contains(write.adds)
                     && write.cluster == touch.cluster

@@ -116,11 +116,12 @@ final class SetWrites implements WriteSemantics {
         if (written.isEmpty()) {
             written.add(new Sibling(mint.mint(), time, Sibling.Content.TOMBSTONE, Bytes.EMPTY));
         }
-        int droppable = local.lifetimes().droppableSeconds(held);
+        // The owners that did not answer may have a touch of an item that seems to have expired (rules.md N6).
+        int droppable = outcome.hasMissedMajority() ? 0 : local.lifetimes().droppableSeconds(held);
         int nowSeconds = local.nowSeconds();
         StoredRecord record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, droppable);
         if (droppable < nowSeconds && excess(held, record.object()) != null) {
-            // Items that have expired by an unconfirmed clock stay only while the set has room for them.
+            // Items whose expiry is not confirmed stay only while the set has room for them.
             record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, nowSeconds);
         }
         String excess = onlyRemoves(command) ? null : excessWithOffers(held, record);

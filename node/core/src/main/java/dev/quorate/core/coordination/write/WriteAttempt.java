@@ -523,6 +523,17 @@ final class WriteAttempt implements WriteFanOut.QuorumListener, WriteSemantics.O
     }
 
     @Override
+    public boolean hasMissedMajority() {
+        if (offered != null) {
+            return !offered.overwrites();
+        }
+        return observed != null
+                && observed.overwrite() == Overwrite.UNKNOWN
+                && 2 * command.w() > countingOwners().size()
+                && ring.allows(Feature.OFFERS);
+    }
+
+    @Override
     public void refused(Failure failure) {
         finish(Result.failed(failure));
     }

@@ -30,6 +30,9 @@ interface WriteSemantics {
 
         /** Nothing was written. Dots that were minted for the write stay unused. */
         void refused(Failure failure);
+
+        /** Whether the write goes on although it could not read the majority that it wanted. */
+        boolean hasMissedMajority();
     }
 
     /** Below the level of offers, what {@link Rewrites} does for a plain write that was not alone. */
