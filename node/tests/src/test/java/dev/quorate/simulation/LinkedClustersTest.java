@@ -94,6 +94,8 @@ class LinkedClustersTest {
             putKeys(round % 3, 50);
             pass(10);
         }
+        // The first mark was made a round trip after its put began.
+        world.pass(Duration.ofMillis(100).toNanos());
         assertThat(waiting()).isEqualTo(50);
         assertThat(status().mapToLong(link -> link.sending().lag().toSeconds()).max())
                 .hasValue(60);

@@ -122,8 +122,8 @@ final class Outbox implements LinkMarks.MarkedKeys {
     }
 
     /**
-     * During an outage each owner may coordinate a write of a key, and only the last one need send it. Should that node lose its mark, the comparison
-     * after the outage finds the key.
+     * During an outage each owner may coordinate a write of a key, and only the last one need send it. Should that node lose its mark, or give
+     * its offer up before it has made one, the comparison after the outage finds the key.
      */
     @Override
     public void overwrittenElsewhere(KeyHash hash) {

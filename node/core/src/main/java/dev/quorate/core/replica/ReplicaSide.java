@@ -217,10 +217,7 @@ public final class ReplicaSide {
                 }
                 merged = merged.changedAt(request.changedSeconds());
             }
-            if (offer == null) {
-                // The coordinator of an offer may never store it, and then marks nothing in this node's place.
-                local.marks().merged(request, hash, held);
-            }
+            local.marks().merged(request, hash, held);
             if (fallbackFor != null) {
                 if (!keeper.takes(merged, fallbackFor)) {
                     answer.accept(new PeerReply.Refused(PeerReply.Refusal.HINTS_FULL));
