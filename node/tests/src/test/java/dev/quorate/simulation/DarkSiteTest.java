@@ -52,13 +52,15 @@ class DarkSiteTest {
 
     /** The outage begins before a run, or at some step of it. With one member of west down, the link stays open. */
     @ParameterizedTest
-    @CsvSource({"true, 0", "false, 0", "true, 3000", "false, 3500"})
+    @CsvSource({"true, 0", "false, 0", "true, 3000", "false, 3200"})
     @Tag("full")
     void keysThatNoLinkCarriesAreCollected(boolean wholeSite, int afterMillis) {
         link();
         create(west, SHARED);
         List<Bucket> buckets = List.of(SHARED, LOCAL, LOCKS);
         buckets.forEach(bucket -> create(east, bucket));
+        // Runs begin by the clock, so the steps below need a fixed distance from a full second.
+        fleet.world().pass(Math.floorMod(-east.nowMillis(1), 1000) * SECOND / 1000);
         write(buckets, "v");
         write(buckets, null);
         fleet.world().pass(Duration.ofMillis(afterMillis).toNanos());
