@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plausible mistakes, each a single change, that the checker has to find. Those named A1 to A12 and O1 to O6 break the rule of that
+ * Plausible mistakes, each a single change, that the checker has to find. Those named A1 to A12 and O1 to O15 break the rule of that
  * number in docs/internals/rules.md.
  */
 enum Mutant {
@@ -83,6 +83,9 @@ enum Mutant {
     O4("a plain write whose first copy was replaced is not made again"),
     O5("a plain write fails with its read"),
     O6("a retry of a plain write replaces what other owners hold"),
+    O9_THE_PARTNER_TAKES_ANY_OFFER("a partner takes an offer that has missed a sibling"),
+    O13_A_REPETITION_DOES_NOT_ASK("a repeated call is built without a search for its earlier attempt"),
+    O15_A_DELETE_IS_STORED_ALONE("a plain delete is acknowledged without a majority"),
     A12_ALONE("an old owner acknowledges, and later deletes, a change that the next one did not store");
 
     private final String mistake;
@@ -104,10 +107,13 @@ enum Mutant {
 
     /** Datacenters and upgrades only for the mistakes that need them, so that the same seeds keep catching the others. */
     Plan plan(long seed) {
-        if (name().startsWith("O")) {
-            return PlainWritePlans.plan(seed);
-        }
         return switch (this) {
+            case O1_CARRIED,
+                    O1_EMPTY,
+                    O9_THE_PARTNER_TAKES_ANY_OFFER,
+                    O13_A_REPETITION_DOES_NOT_ASK,
+                    O15_A_DELETE_IS_STORED_ALONE -> PlainWritePlans.plan(seed);
+            case O2, O3, O4, O5, O6 -> PlainWritePlans.withRewrites(seed);
             case A12_ALONE -> planWhere(seed, cluster -> !cluster.changes().isEmpty());
             case A7 ->
                 planWhere(

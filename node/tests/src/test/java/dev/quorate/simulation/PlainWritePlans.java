@@ -6,22 +6,32 @@ import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.workload.ClientOp;
 import dev.quorate.simulation.workload.KeyValueWorkload;
+import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.List;
 
-/** Plans in which most writes are plain. The usual ones rewrite too seldom to try how rewrites meet faults and each other. */
+/** Plans in which most writes are plain. In the usual ones, such writes meet faults and each other too seldom. */
 final class PlainWritePlans {
     /** Far more than it takes to find one that has plain writes: about a third do. */
     private static final int CANDIDATES = 1_000;
 
     private PlainWritePlans() {}
 
+    /** A plan whose cluster stays at the level before offers, and so writes a second copy. */
+    static Plan withRewrites(long seed) {
+        Plan plan = plan(seed);
+        Deployment usual = plan.first().deployment();
+        Deployment former = new Deployment(
+                usual.datacenters(), Feature.OFFERS.level() - 1, 0, usual.localPercent(), usual.lifecycle());
+        return new Plan(List.of(plan.first().withDeployment(former)), plan.links(), plan.workloads());
+    }
+
     static Plan plan(long seed) {
         for (long candidate = seed * CANDIDATES; ; candidate++) {
             Plan plan = PlanGenerator.plan(candidate, seed % 2 == 0 ? 4 : 1);
             if (plan.first().setup().n() > 1
                     && plan.first().setup().blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN
-                    && plan.first().deployment().level() >= Feature.CONDITIONS.level()) {
+                    && plan.first().deployment().level() >= Feature.OFFERS.level()) {
                 return withPlainWrites(plan, SimRandom.fork(seed, "plain writes", 0));
             }
         }

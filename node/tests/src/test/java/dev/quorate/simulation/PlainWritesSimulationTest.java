@@ -21,7 +21,29 @@ class PlainWritesSimulationTest {
         });
 
         if (Seeds.runsAllSeeds()) {
-            assertThat(List.of(Situation.OVERWROTE, Situation.REWRITTEN, Situation.NOT_REWRITTEN))
+            assertThat(List.of(
+                            Situation.OVERWROTE,
+                            Situation.OFFER_REBUILT,
+                            Situation.PUT_WITHOUT_A_MAJORITY,
+                            Situation.REMOVAL_WITHOUT_A_MAJORITY,
+                            Situation.WRITTEN_BEHIND_AN_OPEN_CALL))
+                    .allSatisfy(
+                            each -> assertThat(sweep.situations().count(each)).isGreaterThan(100));
+        }
+    }
+
+    @Test
+    void noSeedBreaksAnInvariantBelowTheLevelOfOffers() {
+        Sweep sweep = new Sweep();
+
+        Seeds.forEachSimulatedSeed(100, seed -> {
+            RunReport report = Simulation.run(PlainWritePlans.withRewrites(seed), new Subject());
+            assertThat(report.violations()).isEmpty();
+            sweep.add(report);
+        });
+
+        if (Seeds.runsAllSeeds()) {
+            assertThat(List.of(Situation.REWRITTEN, Situation.NOT_REWRITTEN))
                     .allSatisfy(
                             each -> assertThat(sweep.situations().count(each)).isGreaterThan(100));
         }

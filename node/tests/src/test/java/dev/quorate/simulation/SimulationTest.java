@@ -63,12 +63,21 @@ class SimulationTest {
     }
 
     @Test
-    void upgradesBeginAtTheFirstLevelAndAtThePreviousOne() {
-        assertThat(LongStream.rangeClosed(1, 300)
+    void upgradesBeginAtOldLevelsAndAtThePreviousOne() {
+        assertThat(LongStream.rangeClosed(1, 900)
                         .mapToObj(seed -> PlanGenerator.plan(seed).first().deployment())
                         .filter(deployment -> deployment.formerRelease() != 0)
                         .collect(Collectors.groupingBy(Deployment::level, Collectors.counting())))
-                .containsOnlyKeys(Feature.FIRST_LEVEL, Feature.SCALING.level())
+                .containsOnlyKeys(Feature.FIRST_LEVEL, Feature.SCALING.level(), Feature.LATEST_LEVEL - 1)
                 .allSatisfy((level, plans) -> assertThat(plans).isGreaterThan(30));
+    }
+
+    @Test
+    void mostPlansBeginAtTheLatestLevel() {
+        assertThat(LongStream.rangeClosed(1, 300)
+                        .filter(seed ->
+                                PlanGenerator.plan(seed).first().deployment().level() == Feature.LATEST_LEVEL)
+                        .count())
+                .isGreaterThan(165);
     }
 }

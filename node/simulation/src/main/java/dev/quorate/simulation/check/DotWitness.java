@@ -180,13 +180,14 @@ final class DotWitness {
         Key key = after.key();
         Write put = putOf(key, sibling);
         boolean rewrite = after.object().siblingCount() == 1
-                && (put == null ? mayRewriteADelete(after, sibling.dot()) : mayBeRewritten(put, sibling.dot()));
+                && (put == null
+                        ? mayRewriteADelete(after, sibling.dot())
+                        : hadFirstAttempt(process, put) && mayBeRewritten(put, sibling.dot()));
         // A sole owner lets a repetition replace too, if it has not stored the call.
         boolean replaces = put == null
                 ? hasOpenPlainDelete(key)
                 : put.replacesUnseen()
-                        && (rewrite
-                                || hadFirstAttempt(process, put)
+                        && (hadFirstAttempt(process, put)
                                 || withOffers && put.copies.stream().allMatch(copy -> copy.onlyOffered));
         // At that level, a plain write also replaces the open offers of its coordinator, and what that has read.
         if (rewrite || replaces && withOffers) {

@@ -158,20 +158,25 @@ final class ClusterProbes {
                 });
     }
 
-    /** I23: without faults, plain writes that follow each other at one coordinator never read. They use a key of their own, and so hide no loss. */
+    /** I23: without faults, plain writes that follow each other at one coordinator miss nothing. They use a key of their own, and so hide no loss. */
     void overwriteThroughOneOwner() {
         if (!judgesPlainWrites()) {
             return;
         }
         int key = setup.keys() + cluster.number() - 1;
-        long before = metrics.total("plain_writes_read_total");
+        long before = secondRounds();
         for (int i = 0; i < 3; i++) {
             overwrite(key, cluster.owners(Setup.key(key)).get(0).number(), 1);
             runUntilProbed();
         }
-        if (metrics.total("plain_writes_read_total") != before) {
-            findings.violated("I23", "k" + key, "plain writes through one owner of a healthy cluster had to read");
+        if (secondRounds() != before) {
+            findings.violated(
+                    "I23", "k" + key, "plain writes through one owner of a healthy cluster needed a second round");
         }
+    }
+
+    private long secondRounds() {
+        return metrics.total("plain_writes_read_total") + metrics.total("offers_rebuilt_total");
     }
 
     /** I17: once healed, every node serves a read, and a write with its context. */

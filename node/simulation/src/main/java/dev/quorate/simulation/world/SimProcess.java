@@ -98,7 +98,12 @@ public final class SimProcess implements SimNetwork.Endpoint {
         return serves()
                 && !storage.isImpaired()
                 && loop.siblings().stream().noneMatch(SimEventLoop::paused)
-                && !anyShard(shard -> shard.replica().recovering().mayLackAny());
+                && !anyShard(shard -> shard.replica().recovering().mayLackAny() || readsFromReceiver(shard));
+    }
+
+    /** At the end of a move, the former owner cannot answer without the next one. */
+    private boolean readsFromReceiver(Shard shard) {
+        return ring().moves().stream().anyMatch(move -> shard.replica().moving().proxyOf(move.slot()) != null);
     }
 
     /** The ring that the running loop uses, or {@code otherwise} for a process without a core, as tests make them. */
