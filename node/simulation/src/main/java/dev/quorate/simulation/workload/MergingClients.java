@@ -61,6 +61,7 @@ final class MergingClients implements RestorableKey {
     private final Bucket bucket;
     private final Key key;
     private final MergingHistory history;
+    private final boolean neverDeletes;
     private final double removals;
     private final double expiries;
     private int writes;
@@ -81,8 +82,8 @@ final class MergingClients implements RestorableKey {
         this.history = history;
         Deployment deployment = stage.fleet().first().deployment();
         // Such a run demands that all tombstones go, and has clocks whose tombstones must stay for hours (rules.md T4).
-        boolean neverDeletes = bucket.type() == BucketType.LATEST && deployment.collects() && !deployment.expires();
-        this.removals = neverDeletes ? 0 : random.pick(List.of(0.0, 0.1, 0.4));
+        this.neverDeletes = bucket.type() != BucketType.SET && deployment.collects() && !deployment.expires();
+        this.removals = neverDeletes && bucket.type() == BucketType.LATEST ? 0 : random.pick(List.of(0.0, 0.1, 0.4));
         this.expiries =
                 bucket.longestLifeSeconds() != 0 ? 1 : deployment.expires() ? random.pick(List.of(0.0, 0.0, 0.5)) : 0;
     }
@@ -129,7 +130,7 @@ final class MergingClients implements RestorableKey {
         if (bucket.type() == BucketType.LATEST) {
             intent = new Intent(
                     removes ? null : "v" + number, null, removes ? MergingHistory.ABSENT : "v" + number, any -> true);
-        } else if (removes && random.chance(0.4)) {
+        } else if (removes && random.chance(0.4) && !neverDeletes) {
             intent = new Intent(null, null, null, any -> true);
         } else if (bucket.type() == BucketType.COUNTER) {
             long amount = 1L << (2 * number);
