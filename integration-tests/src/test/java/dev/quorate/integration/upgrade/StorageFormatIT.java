@@ -258,6 +258,19 @@ final class StorageFormatIT {
         assertThat(kvctl("mget", "owner", "--bucket", "accounts", "--atomic")).contains("Ann");
     }
 
+    /** Commit 53be9564 wrote one node. Each counter has a base: that of {@code gone} is empty, and that of {@code window} got its expiry from an increment. */
+    @Test
+    void keepsTheBasesOfFormat12() throws Exception {
+        open("12", 1);
+
+        assertThat(kvctl("scan", "--bucket", "quotas").lines())
+                .containsExactlyInAnyOrder("set\t102", "id\t9000000000000000001", "window\t41\t2035-03-24T13:48:42Z");
+        assertThat(kvctl("incr", "id", "--bucket", "quotas")).isEqualTo("9000000000000000002\n");
+        assertThat(kvctl("incr", "gone", "--bucket", "quotas")).isEqualTo("1\n");
+        kvctl("put", "set", "7", "--bucket", "quotas");
+        assertThat(kvctl("get", "set", "--bucket", "quotas")).isEqualTo("7\n");
+    }
+
     static void unpack(String format, Path into) throws IOException, InterruptedException {
         String archive =
                 ARCHIVES.resolve("storage-format-" + format + ".tar.gz").toString();
