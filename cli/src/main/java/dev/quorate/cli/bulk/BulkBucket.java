@@ -71,8 +71,8 @@ public final class BulkBucket {
         if (type == TypeName.linearizable) {
             return ReadOptions.getDefaultInstance();
         }
-        // Two puts of a counter add up unless one has seen the other. So a read must find even the put that failed on
-        // all owners but one.
+        // Below level 12, two puts of a counter add up unless one has seen the other. So a read must find even the put
+        // that failed on all owners but one.
         ReadOptions.Builder options = reads == ReadBack.ALL_OWNERS || type == TypeName.counter
                 ? ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL)
                 : reading(Math.max(bucket.getR(), bucket.getW()));
