@@ -36,7 +36,7 @@ class AttemptWindowTest {
 
     /** The hybrid clocks are ahead after a start, and owners cannot tell of earlier calls. */
     private long settle() {
-        cluster.pass(Duration.ofSeconds(32));
+        cluster.pass(Duration.ofSeconds(63));
         return world.replica(world.a).node().clock().wallMillis();
     }
 

@@ -40,7 +40,7 @@ class LateSetWritesTest {
     /** The hybrid clocks are ahead after a start, and owners cannot tell of earlier calls. */
     private void start(int level) {
         world = new MergingWorld(BucketType.SET, level);
-        pass(32_000);
+        pass(63_000);
         startMillis = world.replica(world.a).node().clock().wallMillis();
     }
 

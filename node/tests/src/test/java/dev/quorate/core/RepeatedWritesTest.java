@@ -20,6 +20,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -167,7 +168,7 @@ class RepeatedWritesTest {
     }
 
     @Test
-    void aRepetitionWithoutAnAgeIsTakenForAsOldAsTheLongestTimeout() {
+    void aRepetitionWithoutAnAgeIsTakenForAMinuteOld() {
         OfferWorld world = new OfferWorld(BucketType.LATEST);
         world.cluster.node(world.a).crash();
         world.cluster.node(world.b).start();
@@ -177,8 +178,33 @@ class RepeatedWritesTest {
         assertThat(failure(world.send(world.c, world.attempt(2, "v").withCallAge(0)))
                         .kind())
                 .isEqualTo(Failure.Kind.QUORUM_NOT_MET);
-        world.cluster.pass(Duration.ofSeconds(27));
+        world.cluster.pass(Duration.ofSeconds(57));
         answer(world.send(world.c, world.attempt(3, "v").withCallAge(0)));
+    }
+
+    /** Each owner stores calls, and so drops those that it no longer needs. */
+    private static void keepBusy(OfferWorld world) {
+        for (NodeId owner : world.owners) {
+            LongStream.rangeClosed(1, 32)
+                    .forEach(call -> world.replica(owner).calls().note(call, PeerReply.CallVerdict.STORED));
+        }
+    }
+
+    @Test
+    void busyOwnersReachBackAMinuteAndTheWaitOfAnAttempt() {
+        OfferWorld world = new OfferWorld(BucketType.SIBLINGS);
+        for (int second = 0; second < 70; second++) {
+            if (second == 11) {
+                answer(world.begin(world.a, "early"));
+            }
+            keepBusy(world);
+            world.cluster.pass(Duration.ofMillis(1_001));
+        }
+        world.put(world.b, "later");
+
+        answer(world.send(world.c, world.attempt(2, "early").withCallAge(61_000)));
+        assertThat(world.values(world.a)).containsExactly("later");
+        answer(world.send(world.c, world.attempt(2, "never sent").withCallAge(61_000)));
     }
 
     @Test
@@ -193,10 +219,11 @@ class RepeatedWritesTest {
     void ownersCannotTellOfACallThatIsOlderThanWhatTheyRemember() {
         OfferWorld world = new OfferWorld(BucketType.LATEST);
         answer(world.begin(world.a, "v"));
-        world.cluster.pass(Duration.ofSeconds(40));
+        world.cluster.pass(Duration.ofSeconds(70));
         answer(world.begin(world.b, "later"));
+        keepBusy(world);
 
-        var repetition = world.send(world.c, world.attempt(2, "v").withCallAge(40_000));
+        var repetition = world.send(world.c, world.attempt(2, "v").withCallAge(70_000));
 
         assertThat(failure(repetition).kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
         assertThat(world.values(world.a)).containsExactly("later");

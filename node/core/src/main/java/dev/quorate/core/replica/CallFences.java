@@ -29,8 +29,7 @@ public final class CallFences {
         this.node = node;
         this.keptNanos = maxTimeout.toNanos() + RecentCalls.TRANSIT_NANOS;
         this.completeSinceNanos = node.clock().nanos();
-        this.evicted = node.metrics()
-                .counter("call_fences_evicted_total", "Repeated calls forgotten before replication.maxTimeout");
+        this.evicted = node.metrics().counter("call_fences_evicted_total", "Repeated calls forgotten early: too many");
     }
 
     /** Stops the attempts of the call before this one. */

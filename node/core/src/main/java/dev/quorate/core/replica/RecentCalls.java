@@ -12,22 +12,30 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The calls of clients whose writes this shard has stored lately, so that a repetition finds its earlier attempt (rules.md O13). A call is named by a
  * number of 64 bits. Every write appends one, and only repetitions search, so this is a plain log in memory. Confined to the event loop.
  */
 public final class RecentCalls {
-    /** For a node, at eight bytes each. That is more than half a minute of 100,000 writes a second. */
+    /** For a shard, at eight bytes each. That is a minute of 64,000 writes a second. */
     static final int MAX_CALLS = 1 << 22;
 
     /** The age of a call leaves out the time that its latest attempt was on its way. */
     static final long TRANSIT_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final int CHUNK_CALLS = 256;
+    /** Clients without an age of their own may repeat a write for so long. */
+    private static final Duration MIN_ASSUMED_AGE = Duration.ofMinutes(1);
+
+    /** A search reads one of them, so that the repetitions after a failure do not hold up a busy loop. */
+    private static final int LANES = 16;
+
+    private static final int CHUNK_CALLS = 128;
+    private static final int MAX_CHUNKS_OF_LANE = MAX_CALLS / CHUNK_CALLS / LANES;
     private static final long CHUNK_NANOS = Duration.ofSeconds(1).toNanos();
-    /** A search reaches this far beyond the age of its call. Searching all would hold the loop up after each failure of a busy node. */
-    private static final long SEARCH_MARGIN_NANOS = Duration.ofSeconds(5).toNanos();
+    /** The log and a search reach this far beyond an age, which grows while its attempt waits at a node. */
+    private static final long MARGIN_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final int VERDICT_BITS = 2;
     private static final CallVerdict[] VERDICTS = CallVerdict.values();
@@ -50,8 +58,8 @@ public final class RecentCalls {
     private final NodeContext node;
     private final ReplicaTable records;
     private final long keptNanos;
-    private final int maxChunks;
-    private final ArrayDeque<CallChunk> chunks = new ArrayDeque<>();
+    private final List<ArrayDeque<CallChunk>> lanes =
+            Stream.generate(() -> new ArrayDeque<CallChunk>(0)).limit(LANES).toList();
     private final Metrics.Counter evicted;
 
     /** Since then, the log has each call that this process has stored. */
@@ -62,15 +70,24 @@ public final class RecentCalls {
     RecentCalls(LocalReplica local) {
         this.node = local.node();
         this.records = local.records();
-        this.keptNanos = local.config().maxTimeout().toNanos() + TRANSIT_NANOS;
-        this.maxChunks = Math.max(1, local.range().share(MAX_CALLS) / CHUNK_CALLS);
-        this.evicted = node.metrics()
-                .counter("recent_calls_evicted_total", "Stored calls forgotten before replication.maxTimeout");
+        this.keptNanos = assumedAge(local.config().maxTimeout()).toNanos() + MARGIN_NANOS;
+
+        this.evicted = node.metrics().counter("recent_calls_evicted_total", "Stored calls forgotten early: too many");
         if (node.ring().state().allows(Feature.OFFERS)) {
             offersSince = 0;
         } else {
             node.ring().once(Feature.OFFERS, () -> offersSince = node.asOf());
         }
+    }
+
+    /** The age of a repeated call that does not tell its own. */
+    public static Duration assumedAge(Duration maxTimeout) {
+        return maxTimeout.compareTo(MIN_ASSUMED_AGE) > 0 ? maxTimeout : MIN_ASSUMED_AGE;
+    }
+
+    private ArrayDeque<CallChunk> laneOf(long call) {
+        // The last bit of a call is always set.
+        return lanes.get((int) (call >>> 1) & LANES - 1);
     }
 
     /** @param verdict what to answer for the call from now on; not {@code NOT_STORED} */
@@ -79,9 +96,10 @@ public final class RecentCalls {
             return;
         }
         long nowNanos = node.clock().nanos();
+        ArrayDeque<CallChunk> chunks = laneOf(call);
         CallChunk last = chunks.peekLast();
         if (last == null || last.size == CHUNK_CALLS || nowNanos - last.firstNanos > CHUNK_NANOS) {
-            trim(nowNanos);
+            trim(chunks, nowNanos);
             last = new CallChunk(nowNanos, records);
             chunks.add(last);
         }
@@ -89,10 +107,10 @@ public final class RecentCalls {
         last.lastNanos = nowNanos;
     }
 
-    private void trim(long nowNanos) {
+    private void trim(ArrayDeque<CallChunk> chunks, long nowNanos) {
         for (CallChunk first = chunks.peek(); first != null; first = chunks.peek()) {
             boolean needed = nowNanos - first.lastNanos <= keptNanos;
-            if (needed && chunks.size() < maxChunks) {
+            if (needed && chunks.size() < MAX_CHUNKS_OF_LANE) {
                 return;
             }
             evicted.add(needed ? first.size : 0);
@@ -118,9 +136,9 @@ public final class RecentCalls {
     public CallVerdict find(long call, KeyHash hash, long beginNanos) {
         CallVerdict found = completeSinceNanos < beginNanos ? CallVerdict.NOT_STORED : CallVerdict.UNKNOWN;
         long name = call << VERDICT_BITS;
-        for (Iterator<CallChunk> newestFirst = chunks.descendingIterator(); newestFirst.hasNext(); ) {
+        for (Iterator<CallChunk> newestFirst = laneOf(call).descendingIterator(); newestFirst.hasNext(); ) {
             CallChunk chunk = newestFirst.next();
-            if (chunk.lastNanos < beginNanos - SEARCH_MARGIN_NANOS) {
+            if (chunk.lastNanos < beginNanos - MARGIN_NANOS) {
                 break;
             }
             for (int i = 0; i < chunk.size; i++) {
@@ -138,7 +156,7 @@ public final class RecentCalls {
 
     /** Whether the log has any entry of the call. */
     public boolean mentions(long call) {
-        return chunks.stream()
+        return laneOf(call).stream()
                 .flatMapToLong(chunk -> Arrays.stream(chunk.entries, 0, chunk.size))
                 .anyMatch(entry -> (entry ^ call << VERDICT_BITS) >>> VERDICT_BITS == 0);
     }

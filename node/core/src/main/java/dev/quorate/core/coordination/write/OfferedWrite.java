@@ -13,6 +13,7 @@ import dev.quorate.core.peer.PeerReply.CallVerdict;
 import dev.quorate.core.peer.PeerReply.Refusal;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.RecentCalls;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
@@ -126,7 +127,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
         attempt.enter(WritePhase.SEARCHING);
         int ageMillis = command.callAgeMillis() != 0
                 ? command.callAgeMillis()
-                : (int) local.config().maxTimeout().toMillis();
+                : (int) RecentCalls.assumedAge(local.config().maxTimeout()).toMillis();
         PeerRequest.FindCall question =
                 new PeerRequest.FindCall(command.key(), attempt.rowEpoch(), call, command.attempt(), ageMillis);
         // While the replicas are raised, an added owner may have coordinated the earlier attempt under a later ring.

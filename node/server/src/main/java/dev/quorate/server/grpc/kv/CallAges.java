@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc.kv;
 
 import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.replica.RecentCalls;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,6 @@ final class CallAges {
 
     private CallAges() {}
 
-    /** @param maxTimeout the age to assume, which is the longest that a call lasts */
     static ClientWrite completed(ClientWrite write, @Nullable CharSequence userAgent, Duration maxTimeout) {
         boolean lacksAge = write.attempt() > 1
                 && write.callAgeMillis() == 0
@@ -21,7 +21,8 @@ final class CallAges {
         if (!lacksAge || mayBeJavaSdk(userAgent)) {
             return write;
         }
-        return write.withCallAge((int) Math.min(maxTimeout.toMillis(), Integer.MAX_VALUE));
+        return write.withCallAge(
+                (int) Math.min(RecentCalls.assumedAge(maxTimeout).toMillis(), Integer.MAX_VALUE));
     }
 
     /** Every gRPC library names itself, so a call without a user agent has lost it at a proxy. A proxy may also put its own name first. */

@@ -41,7 +41,7 @@ class CallAgesTest {
     @ParameterizedTest
     @ValueSource(strings = {STUB, "quorate-python", "grpc-node-js/1.14.0", "grpc-java-netty/1.80.0"})
     void aRepetitionWithoutAnAgeIsAsOldAsTheLongestCall(String userAgent) {
-        assertThat(ageOf(put(ID, 2), userAgent)).isEqualTo(30_000);
+        assertThat(ageOf(put(ID, 2), userAgent)).isEqualTo(60_000);
     }
 
     @ParameterizedTest
