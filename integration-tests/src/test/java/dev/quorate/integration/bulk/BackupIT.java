@@ -191,13 +191,8 @@ final class BackupIT {
         assertThat(carts).isEqualTo(CARTS);
     }
 
-    /** A write that was repeated may be there twice. */
     private static List<String> values(Versioned<String> key) {
-        return key.siblings().stream()
-                .map(sibling -> sibling.value())
-                .distinct()
-                .sorted()
-                .toList();
+        return key.siblings().stream().map(sibling -> sibling.value()).sorted().toList();
     }
 
     private void killWhenAPartIsWritten(Cluster cluster) throws IOException, InterruptedException {

@@ -79,10 +79,7 @@ record GroupedBuckets(Cluster cluster, Path folder) {
             assertThat(lines("del --prefix g1/ --start g1/1 --end g1/4 --yes -b " + bucket))
                     .containsExactly("3 keys deleted");
 
-            // A write that the import has repeated may be there twice.
-            assertThat(lines("query g1/ --reverse --after g1/5 -b " + bucket).stream()
-                            .distinct())
-                    .containsExactly("g1/4\t7", "g1/0\t7");
+            assertThat(lines("query g1/ --reverse --after g1/5 -b " + bucket)).containsExactly("g1/4\t7", "g1/0\t7");
             assertThat(lines("del --prefix g0/ --yes -b " + bucket)).containsExactly("6 keys deleted");
         }
         Complaints.assertComplains(kvctl("query g1 -b grouped-latest"), 2, "separator");

@@ -218,7 +218,7 @@ final class IncrementalBackupIT {
         return client.bucket(name, Codec.utf8());
     }
 
-    /** A write that was repeated may be there twice, and a restore keeps the copy that lives longest. */
+    /** A write that this test has made again after an unknown outcome may be there twice, and a restore keeps the copy that lives longest. */
     private Stream<String> rows(String name) {
         return bucket(name).scan().stream().map(entry -> {
             Map<String, Instant> ends = new TreeMap<>();

@@ -117,7 +117,7 @@ final class SessionsExampleIT {
                         .as("no worker has ended and been replaced")
                         .hasSize(SessionsShop.WORKERS);
                 System.out.printf(
-                        "SessionsExampleIT: %d sessions, %d changed by several workers, %d adds repeated%n",
+                        "SessionsExampleIT: %d sessions, %d changed by several workers, %d adds asked for again%n",
                         sessions.size(),
                         shop.sharedSessions(),
                         sessions.stream().mapToInt(Shopper::repeatedAdds).sum());

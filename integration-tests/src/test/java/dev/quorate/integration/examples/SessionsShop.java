@@ -46,7 +46,7 @@ final class SessionsShop implements AutoCloseable {
                         "--access-logfile=" + accessLog,
                         "--access-logformat=%(p)s %(m)s %({cookie}i)s",
                         "--pythonpath=" + Sdk.REPOSITORY.toAbsolutePath().resolve("integration-tests/src/test/python"),
-                        "watched_shop:app")
+                        "patient_shop:app")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());

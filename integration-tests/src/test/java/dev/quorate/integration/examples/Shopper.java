@@ -36,18 +36,18 @@ final class Shopper {
         this.name = name;
     }
 
-    /** The first attempt of a login that the SDK has repeated may still undo the logout, as the example's README says. Such a session is not used. */
+    /** A login that the shop has failed may still take effect after the logout. So a session is used only if its first request has succeeded. */
     void logIn() {
         HttpResponse<String> response;
         do {
             response = post("/login", "user=" + name);
-        } while (wasRepeated(response));
+        } while (askedAgain);
         cookie = HttpCookie.parse(response.headers().firstValue("Set-Cookie").orElseThrow())
                 .get(0)
                 .getValue();
     }
 
-    /** Returns whether the change is judged exactly, which a repeated add is not. */
+    /** Returns whether the change is judged exactly, which an add is not if the shopper had to ask for it again. */
     boolean changeCart() {
         int repeatedBefore = repeatedAdds();
         if (cart.size() == FULL_CART) {
@@ -55,7 +55,8 @@ final class Shopper {
             cart.clear();
         } else {
             String item = "item" + itemsAdded++;
-            if (wasRepeated(post("/add", "item=" + item))) {
+            post("/add", "item=" + item);
+            if (askedAgain) {
                 addedRepeatedly.add(item);
             }
             cart.add(item);
@@ -66,10 +67,7 @@ final class Shopper {
         return repeatedAdds() == repeatedBefore;
     }
 
-    /**
-     * An add that the SDK has repeated may have left a second copy on the killed node, which no removal could see. Only such an item may show after
-     * its removal.
-     */
+    /** An add that the shop has failed has an unknown outcome, and may take effect at any time. Only such an item may show after its removal. */
     void assertIsTheCart(List<String> items) {
         assertThat(items)
                 .as("the cart of %s, with repeated adds of %s", name, addedRepeatedly)
@@ -106,12 +104,6 @@ final class Shopper {
 
     int repeatedAdds() {
         return addedRepeatedly.size();
-    }
-
-    /** @param response the last one */
-    private boolean wasRepeated(HttpResponse<String> response) {
-        return askedAgain
-                || response.headers().firstValue("Repeated").orElseThrow().equals("true");
     }
 
     private HttpResponse<String> post(String path, String form) {

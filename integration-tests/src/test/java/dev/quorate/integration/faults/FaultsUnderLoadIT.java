@@ -177,6 +177,7 @@ final class FaultsUnderLoadIT {
     static Trial trialOn(Cluster cluster, String name) {
         Trial trial = Trial.on(name, cluster, CLIENTS);
         trial.useEveryType();
+        trial.reviseEveryType();
         return trial;
     }
 

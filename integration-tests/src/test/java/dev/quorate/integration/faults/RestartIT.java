@@ -234,7 +234,7 @@ final class RestartIT {
         Writers(Cluster cluster, String name) {
             client = cluster.clientWithDefaults();
             budget = new Budget("RestartIT " + name);
-            typed = TypedWrites.start(cluster, budget, call -> failed.add(call.failure()));
+            typed = TypedWrites.start(cluster, budget, () -> true, call -> failed.add(call.failure()));
             for (int i = 0; i < WRITERS; i++) {
                 String prefix = name + " " + i + "-";
                 Thread thread = new Thread(() -> write(prefix), "writer-" + i);

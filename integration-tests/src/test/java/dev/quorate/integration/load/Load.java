@@ -44,8 +44,8 @@ import java.util.function.UnaryOperator;
  *
  * <ul>
  *   <li>careful ones, always written with the context of a read: every acknowledged write must be found, or a write that superseded it;
- *   <li>careless ones, sometimes written without a context: such a write may replace all that began before it ended, and must replace
- *       all that was acknowledged before it began if it reports {@code overwrote};
+ *   <li>careless ones, sometimes written without a context: such a write may replace all that began before it ended or a read showed it. It must replace
+ *       all that was acknowledged before it began if it is a delete, or reports {@code overwrote};
  *   <li>sets, to which {@code update} adds elements: no acknowledged element may be missing.
  * </ul>
  *
@@ -337,7 +337,7 @@ public final class Load implements AutoCloseable {
     private static void acknowledged(Write write, Report report) {
         // First, because other clients look at the write as soon as it counts as acknowledged.
         write.acknowledgedByOwners(owners(report));
-        // An answer without this flag may be that of a retry, whose first attempt may have written twice.
+        // Below level 12, an answer without this flag may be that of a retry, whose first attempt has written twice.
         if (report.overwrote()) {
             write.reported(true, report.rewritten());
         }
@@ -476,9 +476,13 @@ public final class Load implements AutoCloseable {
             Write write = history.invoke(
                     new Intent(key.name(), name, delete, blind ? null : known.seen(), QUORUM, true), System.nanoTime());
             key.writes().incrementAndGet();
+            boolean mustRemoveAll = delete && known == null && isPromised(Feature.MAJORITY_REMOVALS);
             attempt((delete ? "delete " : "put ") + key.name(), () -> {
                 try {
                     Versioned<String> answer = send(key.name(), write.value(), known, delete);
+                    if (mustRemoveAll) {
+                        write.reported(true, answer.report().rewritten());
+                    }
                     acknowledged(write, answer.report());
                     wrote();
                 } catch (QuorateException failure) {

@@ -116,7 +116,7 @@ public final class Starvation {
         }
     }
 
-    /** A plain delete reports these failures in another way if they hit its read or its second write. */
+    /** Below level 12, a plain delete reports these failures in another way if they hit its read or its second write. */
     private static boolean isIncompleteDelete(QuorateException failure) {
         return failure.reason() == Reason.OUTCOME_UNKNOWN
                 && failure.details().getOrDefault("cause", "").contains("may still hold a value");

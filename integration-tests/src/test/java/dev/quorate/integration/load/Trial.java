@@ -2,6 +2,7 @@ package dev.quorate.integration.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ring.Feature;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.Polls;
@@ -129,7 +130,8 @@ public final class Trial implements AutoCloseable {
 
     /** Adds {@link TypedWrites} to the clients. Their buckets must exist. */
     public void useEveryType() {
-        typed = Optional.of(TypedWrites.start(cluster, budget, typedFailures::add));
+        typed = Optional.of(
+                TypedWrites.start(cluster, budget, () -> load.isPromised(Feature.OFFERS), typedFailures::add));
         alsoServe(typed.get()::awaitRound);
     }
 

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -51,11 +52,16 @@ public final class TypedWrites implements AutoCloseable {
 
     private record Step(String bucket, String owner) {}
 
-    /** The key and its value are the same number. */
-    private record Written(String bucket, String key) {}
+    /**
+     * The key and its value are the same number.
+     *
+     * @param mayBeTwice only for a write of siblings that began below level 12
+     */
+    private record Written(String bucket, String key, boolean mayBeTwice) {}
 
     private final Cluster cluster;
     private final Budget budget;
+    private final BooleanSupplier storesOnce;
     private final Consumer<Load.Failed> failures;
     private final QuorateClient client;
     private final List<Step> round = new ArrayList<>();
@@ -67,9 +73,10 @@ public final class TypedWrites implements AutoCloseable {
     private volatile boolean revises;
     private volatile boolean stopped;
 
-    private TypedWrites(Cluster cluster, Budget budget, Consumer<Load.Failed> failures) {
+    private TypedWrites(Cluster cluster, Budget budget, BooleanSupplier storesOnce, Consumer<Load.Failed> failures) {
         this.cluster = cluster;
         this.budget = budget;
+        this.storesOnce = storesOnce;
         this.failures = failures;
         client = cluster.clientWithDefaults();
     }
@@ -80,8 +87,9 @@ public final class TypedWrites implements AutoCloseable {
     }
 
     /** Needs {@link #createBuckets}. All nodes must keep their slots while it runs. */
-    public static TypedWrites start(Cluster cluster, Budget budget, Consumer<Load.Failed> failures) {
-        TypedWrites writes = new TypedWrites(cluster, budget, failures);
+    public static TypedWrites start(
+            Cluster cluster, Budget budget, BooleanSupplier storesOnce, Consumer<Load.Failed> failures) {
+        TypedWrites writes = new TypedWrites(cluster, budget, storesOnce, failures);
         Stream.concat(OTHER_TYPES.stream(), Stream.of(SIBLINGS))
                 .forEach(bucket -> cluster.nodes().forEach(node -> writes.round.add(new Step(bucket, node.id()))));
         new Thread(writes.writer, "typed-writes").start();
@@ -131,6 +139,7 @@ public final class TypedWrites implements AutoCloseable {
     private Written attempt(Step step, String what) {
         Bucket<String> bucket = client.bucket(step.bucket, Codec.utf8());
         String key = newKeyAt(step.owner, bucket);
+        Written write = new Written(step.bucket, key, step.bucket.equals(SIBLINGS) && !storesOnce.getAsBoolean());
         long beganNanos = System.nanoTime();
         try {
             switch (step.bucket) {
@@ -138,7 +147,6 @@ public final class TypedWrites implements AutoCloseable {
                 case "set" -> bucket.add(key, key);
                 default -> bucket.put(key, key);
             }
-            Written write = new Written(step.bucket, key);
             written.add(write);
             assertHolds(client, write);
             if (revises && REVISED_TYPES.contains(step.bucket)) {
@@ -171,11 +179,10 @@ public final class TypedWrites implements AutoCloseable {
                 .orElseThrow(() -> new AssertionError(owner + " is the first owner of no key"));
     }
 
-    /** Only a write of siblings may be stored twice, if it is repeated. */
     private static void assertHolds(QuorateClient reader, Written write) {
         Stream<String> values = reader.bucket(write.bucket, Codec.utf8()).get(write.key).siblings().stream()
                 .map(Sibling::value);
-        assertThat(write.bucket.equals(SIBLINGS) ? values.distinct() : values)
+        assertThat(write.mayBeTwice ? values.distinct() : values)
                 .as("%s", write)
                 .containsExactly(write.key);
     }

@@ -73,13 +73,18 @@ final class Ledger {
                 List.copyOf(allowedStates.keySet()),
                 key -> key.type.read(client, key.name).thenAccept(states -> found.put(key, states)));
         List<String> wrong = allowedStates.entrySet().stream()
-                .filter(allowed -> !allowed.getValue().containsAll(found.get(allowed.getKey())))
+                .filter(allowed -> !isOneOf(found.get(allowed.getKey()), allowed.getValue()))
                 .map(allowed -> "%s has %s in place of %s"
                         .formatted(allowed.getKey(), brief(found.get(allowed.getKey())), brief(allowed.getValue())))
                 .toList();
         assertThat(wrong.stream().limit(SHOWN_KEYS))
                 .as("%d of %d %s", wrong.size(), found.size(), WRONG_KEYS)
                 .isEmpty();
+    }
+
+    /** Each write replaces the one before it, so siblings are wrong too. */
+    private static boolean isOneOf(List<String> found, List<String> allowed) {
+        return found.size() == 1 && allowed.contains(found.get(0));
     }
 
     private static List<String> brief(List<String> states) {

@@ -67,7 +67,7 @@ final class PacedLoad implements AutoCloseable {
                     .allSatisfy(
                             (key, outcome) -> assertThat(outcome.orElseThrow().siblings())
                                     .extracting(Sibling::value)
-                                    .containsOnly(key));
+                                    .containsExactly(key));
         }
         operations.judge("the paced load");
     }

@@ -61,7 +61,6 @@ public record FormerSdks(Path folder, Path suite, Path errors, Path work) {
                 .replace("read {touch: 900000} -> {expiresIn: null}", "read {touch: 100000} -> {expiresIn: null}")
                 .replace("timeout: 2000} -> {error: DEADLINE", "timeout: 4500} -> {error: DEADLINE")
                 .replace("DEADLINE, unknown: true, millis: {from: 1900", "DEADLINE, unknown: true, millis: {from: 4400")
-                .replace("read {codec: hex} -> {siblings", "read {codec: hex, distinct: true} -> {siblings")
                 .replaceAll("buckets: \"carts,default[a-z,]*\"", "buckets: \"%BUCKETS\"")
                 .replace(
                         "NOT_ENOUGH_REPLICAS_ALIVE, reads: true, times: 9999", "OVERLOADED, reads: true, times: 9999"));

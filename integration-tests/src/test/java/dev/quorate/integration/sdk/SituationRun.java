@@ -330,11 +330,6 @@ final class SituationRun implements AutoCloseable {
         boolean once = clientsOfTheRelay.contains(client) || step.has("times") || step.has("apart");
         JsonObject result =
                 once ? inTurnIfLarge(performer, step) : Repeats.whileStarved(() -> inTurnIfLarge(performer, step));
-        if (fields.has("distinct") && result.has("siblings")) {
-            JsonArray distinct = new JsonArray();
-            result.getAsJsonArray("siblings").asList().stream().distinct().forEach(distinct::add);
-            result.add("siblings", distinct);
-        }
         remember(result);
         compareVersion(result);
         if (result.has("entries")) {
