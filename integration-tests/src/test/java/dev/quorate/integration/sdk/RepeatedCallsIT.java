@@ -146,9 +146,8 @@ final class RepeatedCallsIT {
                 String stored = call + " stored " + survivor;
                 expected.put(stored, listOf(call.ofTheWorker));
                 found.put(stored, repeatAndRead(call, stored, cluster.node(survivor)));
-                // Without a context, the repeated put of such a client replaces no sibling.
                 String lost = call + " lost " + survivor;
-                expected.put(lost, call == Call.PUT_OF_SIBLINGS ? List.of("new", "old") : listOf(call.ofTheShop));
+                expected.put(lost, listOf(call.ofTheShop));
                 found.put(lost, repeatAndRead(call, lost, cluster.node(survivor)));
             }
         }
