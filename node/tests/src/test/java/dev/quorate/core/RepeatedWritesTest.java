@@ -101,6 +101,24 @@ class RepeatedWritesTest {
     }
 
     @Test
+    void oneThatFollowsAnOfferOfTheSameNodeIsATrueRepetition() {
+        OfferWorld world = new OfferWorld(BucketType.SIBLINGS);
+        world.holdOnly(OfferWorld::answersOffer);
+        begun(world.begin(world.a, "v"));
+        world.cluster.node(world.c).disconnect();
+        world.cluster.node(world.b).breakConnections();
+        world.cluster.node(world.c).reconnect();
+
+        begun(world.send(world.a, world.attempt(2, "v").withCallAge(0)));
+        world.cluster.node(world.b).reconnect();
+        world.release();
+        world.cluster.pass(Duration.ofMillis(100));
+
+        answer(world.send(world.a, world.attempt(3, "v").withCallAge(0)));
+        world.assertStoredOnce("v");
+    }
+
+    @Test
     void aCopyThatOnlyThePartnerHoldsIsFoundAndBroughtToAQuorum() {
         OfferWorld world = new OfferWorld(BucketType.SET);
         world.holdOnly(message -> answersOffer(message) && message.to().equals(world.a)

@@ -85,6 +85,10 @@ public final class RecentCalls {
         return maxTimeout.compareTo(MIN_ASSUMED_AGE) > 0 ? maxTimeout : MIN_ASSUMED_AGE;
     }
 
+    private static long entryOf(long call, CallVerdict verdict) {
+        return call << VERDICT_BITS | verdict.ordinal();
+    }
+
     private ArrayDeque<CallChunk> laneOf(long call) {
         // The last bit of a call is always set.
         return lanes.get((int) (call >>> 1) & LANES - 1);
@@ -103,7 +107,7 @@ public final class RecentCalls {
             last = new CallChunk(nowNanos, records);
             chunks.add(last);
         }
-        last.entries[last.size++] = call << VERDICT_BITS | verdict.ordinal();
+        last.entries[last.size++] = entryOf(call, verdict);
         last.lastNanos = nowNanos;
     }
 
@@ -154,11 +158,11 @@ public final class RecentCalls {
         return found;
     }
 
-    /** Whether the log has any entry of the call. */
-    public boolean mentions(long call) {
+    /** Whether this shard has given up an offer of the call that an owner may have taken. */
+    public boolean isInDoubt(long call) {
         return laneOf(call).stream()
                 .flatMapToLong(chunk -> Arrays.stream(chunk.entries, 0, chunk.size))
-                .anyMatch(entry -> (entry ^ call << VERDICT_BITS) >>> VERDICT_BITS == 0);
+                .anyMatch(entry -> entry == entryOf(call, CallVerdict.UNKNOWN));
     }
 
     /** A record that was damaged or removed since may have been replaced by one without the write. */

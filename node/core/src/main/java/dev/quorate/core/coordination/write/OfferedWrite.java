@@ -143,7 +143,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
 
     @Override
     public void callNotStored(@Nullable VersionedObject records) {
-        if (semantics.mayMeanEmptyContext(command)) {
+        if (mayMeanEmptyContext()) {
             writeInDoubt();
         } else {
             basis = Basis.MAJORITY;
@@ -156,7 +156,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
         Failure unknown = unknown("too few owners can tell whether an earlier attempt is stored");
         if (laterRing != null) {
             attempt.beginUnderRingOf(laterRing, unknown);
-        } else if (semantics.mayMeanEmptyContext(command) || majorityIsAway && mayStoreAlone() && !wasOfferedHere()) {
+        } else if (mayMeanEmptyContext() || majorityIsAway && mayStoreAlone() && !wasOfferedHere()) {
             writeInDoubt();
         } else {
             coordinator.offerMetrics.repetitionsInDoubt().increment();
@@ -164,9 +164,14 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
         }
     }
 
+    /** A write with an empty context is never offered. */
+    private boolean mayMeanEmptyContext() {
+        return semantics.mayMeanEmptyContext(command) && !wasOfferedHere();
+    }
+
     /** The owners on the other side may have taken that offer, and shown it. */
     private boolean wasOfferedHere() {
-        return coordinator.offers.hasCall(hash, call) || local.calls().mentions(call);
+        return coordinator.offers.hasCall(hash, call) || local.calls().isInDoubt(call);
     }
 
     private void writeInDoubt() {
