@@ -55,6 +55,8 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     private final LocalReplica local;
     private final NodeContext node;
     private final WriteAttempt attempt;
+    private final WriteTerms terms;
+    private final WriteFanOut fanOut;
     private final WriteCommand command;
     private final KeyHash hash;
     private final WriteSemantics semantics;
@@ -65,29 +67,19 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     private Basis basis = Basis.OWN_RECORD;
     private @Nullable OfferedCopy pending;
 
-    /**
-     * @param owners those that serve reads and count for the write, with this node
-     * @param call {@link PeerRequest.Replicate#NO_CALL} if the write has no request id
-     */
-    OfferedWrite(
-            WriteCoordinator coordinator,
-            WriteAttempt attempt,
-            WriteCommand command,
-            KeyHash hash,
-            WriteSemantics semantics,
-            List<NodeId> owners,
-            long call,
-            boolean removes) {
+    OfferedWrite(WriteCoordinator coordinator, WriteAttempt attempt, WriteTerms terms, WriteFanOut fanOut) {
         this.coordinator = coordinator;
         this.local = coordinator.local;
         this.node = local.node();
         this.attempt = attempt;
-        this.command = command;
-        this.hash = hash;
-        this.semantics = semantics;
-        this.owners = owners;
-        this.call = call;
-        this.removes = removes;
+        this.terms = terms;
+        this.fanOut = fanOut;
+        this.command = terms.command();
+        this.hash = terms.hash();
+        this.semantics = terms.semantics();
+        this.owners = terms.readers();
+        this.call = terms.call();
+        this.removes = terms.removes();
     }
 
     /** @param repeats whether an earlier attempt may have been applied */
@@ -129,9 +121,9 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
                 ? command.callAgeMillis()
                 : (int) RecentCalls.assumedAge(local.config().maxTimeout()).toMillis();
         PeerRequest.FindCall question =
-                new PeerRequest.FindCall(command.key(), attempt.rowEpoch(), call, command.attempt(), ageMillis);
+                new PeerRequest.FindCall(command.key(), fanOut.rowEpoch(), call, command.attempt(), ageMillis);
         // While the replicas are raised, an added owner may have coordinated the earlier attempt under a later ring.
-        new CallSearch(coordinator, attempt.countingOwners(), owners, this).begin(question, hash, halfOfTimeLeft());
+        new CallSearch(coordinator, terms.counting(), owners, this).begin(question, hash, halfOfTimeLeft());
     }
 
     @Override
@@ -219,7 +211,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
                 withoutPartner();
                 return false;
             }
-            attempt.refused(attempt.quorum().explain(refusal(EnumSet.noneOf(Refusal.class))));
+            attempt.refused(fanOut.quorum().explain(refusal(EnumSet.noneOf(Refusal.class))));
             return true;
         }
         OpenOffers.OpenOffer entry = new OpenOffers.OpenOffer(
@@ -232,13 +224,14 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
                 Math.max(
                         0,
                         built.valueBytes() - (from == null ? 0 : from.object().valueBytes())));
-        PeerRequest.Replicate write = attempt.requestFor(built, basis == Basis.OWN_RECORD);
+        PeerRequest.Replicate write =
+                terms.requestFor(built, fanOut.rowEpoch(), basis == Basis.OWN_RECORD, overwrites());
         WriteOffer offer = new WriteOffer(
                 coordinator,
                 new PeerRequest.Offer(write, command.attempt(), ageMillis()),
                 dot,
                 partners,
-                attempt.deadlineNanos(),
+                terms.deadlineNanos(),
                 this);
         coordinator.offers.open(hash, entry);
         pending = new OfferedCopy(
@@ -249,7 +242,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     }
 
     private int ageMillis() {
-        return (int) ((node.clock().nanos() - attempt.begunNanos() + 999_999) / 1_000_000);
+        return (int) ((node.clock().nanos() - terms.begunNanos() + 999_999) / 1_000_000);
     }
 
     @Override
@@ -299,7 +292,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     @Override
     public void lost() {
         if (!storeAlone()) {
-            attempt.refused(unanswered());
+            attempt.refused(attempt.unanswered());
         }
     }
 
@@ -308,7 +301,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     public void stalled(boolean allUnreachable) {
         long waitedNanos = node.peers().awakeClock().nanos() - Objects.requireNonNull(pending).awakeNanos;
         boolean waitedEnough = waitedNanos >= local.config().standInAfter().toNanos()
-                && (command.window() != null || 2 * waitedNanos >= attempt.deadlineNanos() - attempt.begunNanos());
+                && (command.window() != null || 2 * waitedNanos >= terms.deadlineNanos() - terms.begunNanos());
         if (allUnreachable || waitedEnough) {
             storeAlone();
         }
@@ -332,13 +325,13 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     }
 
     private boolean mayStoreAlone() {
-        return command.mode() == Mode.SLOPPY && !removes && command.pw() <= 1 && attempt.reachesFallback();
+        return command.mode() == Mode.SLOPPY && !removes && command.pw() <= 1 && fanOut.othersReachable(1) > 0;
     }
 
     /** After its window or its deadline, the client may have repeated the call. */
     private boolean isInTime() {
         AttemptWindow window = command.window();
-        return node.clock().nanos() < attempt.deadlineNanos()
+        return node.clock().nanos() < terms.deadlineNanos()
                 && (window == null || HybridClock.millisOf(local.hybridClock().next()) <= window.untilMillis());
     }
 
@@ -363,10 +356,6 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
         coordinator.offers.givenUp(hash, copy.entry);
         local.calls().note(call, CallVerdict.UNKNOWN);
         return true;
-    }
-
-    Failure unanswered() {
-        return attempt.quorumNotMet().with("cause", "an owner has not said whether it has stored the write");
     }
 
     Failure repeated() {
@@ -401,6 +390,6 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     }
 
     private Duration halfOfTimeLeft() {
-        return node.timeUntil(attempt.deadlineNanos()).dividedBy(2);
+        return node.timeUntil(terms.deadlineNanos()).dividedBy(2);
     }
 }

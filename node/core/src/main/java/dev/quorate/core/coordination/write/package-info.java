@@ -3,7 +3,7 @@
  *
  * <p>{@code WriteCoordinator} looks for an earlier attempt in the {@code RequestLedger}, and starts a
  * {@code WriteAttempt}. That has the {@code WriteSemantics} of the bucket's type build the record, and commits it while
- * {@code WriteFanOut} sends it to the other owners.
+ * {@code WriteReplication} sends it to the other owners.
  *
  * <p>A plain write, and one of a set, has an {@code OfferedWrite} between building and committing, which lets a second owner check and store the record
  * first. For a repetition, it asks the owners whether they hold an earlier attempt. docs/internals/offers.md has the rules.
