@@ -36,7 +36,7 @@ class PlainWritesSimulationTest {
     void noSeedBreaksAnInvariantBelowTheLevelOfOffers() {
         Sweep sweep = new Sweep();
 
-        Seeds.forEachSimulatedSeed(100, seed -> {
+        Seeds.forEachSimulatedSeed(150, seed -> {
             RunReport report = Simulation.run(PlainWritePlans.withRewrites(seed), new Subject());
             assertThat(report.violations()).isEmpty();
             sweep.add(report);

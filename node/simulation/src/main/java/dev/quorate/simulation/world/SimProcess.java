@@ -98,7 +98,9 @@ public final class SimProcess implements SimNetwork.Endpoint {
         return serves()
                 && !storage.isImpaired()
                 && loop.siblings().stream().noneMatch(SimEventLoop::paused)
-                && !anyShard(shard -> shard.replica().recovering().mayLackAny() || readsFromReceiver(shard));
+                && !anyShard(shard -> shard.replica().recovering().mayLackAny()
+                        || shard.replica().clockGate().refusesWrites()
+                        || readsFromReceiver(shard));
     }
 
     /** At the end of a move, the former owner cannot answer without the next one. */
