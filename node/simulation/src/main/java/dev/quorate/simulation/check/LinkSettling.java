@@ -47,7 +47,7 @@ final class LinkSettling {
                                 shard -> shard.replica().recovering().count() > 0));
     }
 
-    /** Where the plan blocks comparisons, marks alone must bring each write, unless a crash lost one of its batches. */
+    /** Where the plan blocks comparisons, marks alone must bring each write, unless a crash lost one of its batches, or only a partner took it. */
     void deliverMarks() {
         if (clusters.size() == 1) {
             return;
@@ -56,11 +56,21 @@ final class LinkSettling {
         if (fleet.links().marksAlone()) {
             await(
                     Violation.UNMARKED,
-                    () -> difference(key -> clusters.stream()
-                            .noneMatch(
-                                    cluster -> checks.witness(cluster).links().wasTorn(key))));
+                    () -> difference(key -> !hasUnansweredOffer(key)
+                            && clusters.stream()
+                                    .noneMatch(cluster ->
+                                            checks.witness(cluster).links().wasTorn(key))));
             fleet.lines().passComparisons(true);
         }
+    }
+
+    /** A coordinator that gives its offer up marks nothing, and reports an unknown outcome. */
+    private boolean hasUnansweredOffer(Key key) {
+        return key.bucketId() == 1
+                && checks.history().key(key.bytes().utf8()).writes.stream()
+                        .anyMatch(write -> write.isStoredOnce()
+                                && !write.onlyOffered
+                                && write.outcome() == History.Outcome.UNKNOWN);
     }
 
     void becomeEqual() {

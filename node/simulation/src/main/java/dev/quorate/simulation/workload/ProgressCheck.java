@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * While a majority of a key's owners has no fault, every call for the key is served before its deadline, and quickly once the faults have lasted a
- * while. Only a write that no other owner can settle may end unknown, and only if it meets the first moments of a freeze or cut (limping.md).
+ * while. Only a write that no other owner can settle may end unknown, and only if it meets the first moments of a freeze or cut (limping.md), or
+ * is repeated while two of its owners are sick.
  */
 final class ProgressCheck {
     private static final long MILLI = 1_000_000;
@@ -50,6 +51,8 @@ final class ProgressCheck {
                 requireQuick(findings, counts, call);
             } else if (mayEndUnknown(call) && faults.stream().anyMatch(fault -> catches(fault, call))) {
                 counts.met("routed_writes_caught");
+            } else if (isRepeatedUnderTwoFaults(call)) {
+                counts.met("routed_repetitions_in_doubt");
             } else {
                 report(findings, call, "was not served");
             }
@@ -109,6 +112,18 @@ final class ProgressCheck {
     private static boolean mayEndUnknown(RoutedCall call) {
         return call.outcome() == null
                 && (call.kind() == CallKind.LINEARIZABLE || call.kind() == CallKind.BOUND_TO_BOOT);
+    }
+
+    /** A repetition needs the answers of all owners but one (rules.md O14). */
+    private boolean isRepeatedUnderTwoFaults(RoutedCall call) {
+        long sickOwners = faults.stream()
+                .filter(fault -> call.owners.contains(fault.machine())
+                        && originNanos + fault.atNanos() <= call.endNanos()
+                        && originNanos + fault.atNanos() + fault.durationNanos() >= call.startNanos)
+                .map(Fault::machine)
+                .distinct()
+                .count();
+        return call.kind() == CallKind.WINDOWED && call.outcome() == null && call.sent.size() > 1 && sickOwners > 1;
     }
 
     private boolean catches(Fault fault, RoutedCall call) {
