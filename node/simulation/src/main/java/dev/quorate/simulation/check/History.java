@@ -128,6 +128,9 @@ public final class History {
         /** White box: one write for each dot that was minted for this put, beginning with this one. */
         final List<Write> copies = new ArrayList<>(1);
 
+        /** White box: whether it is a repeated delete whose answer names no tombstone. */
+        boolean dotUnknown;
+
         /** White box: whether its dot was offered, and no node has stored it. */
         boolean onlyOffered;
 

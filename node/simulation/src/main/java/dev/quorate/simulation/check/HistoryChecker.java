@@ -352,7 +352,7 @@ public final class HistoryChecker {
                         && write.returned() <= plain.invoked
                         && majoritiesMeet(write, plain)) {
                     earlier.set(write.index);
-                    if (plain.covered != null && !plain.covered.get(write.index)) {
+                    if (plain.covered != null && !write.dotUnknown && !plain.covered.get(write.index)) {
                         violated("I23", plain + " overwrote, but its context does not cover " + write);
                     }
                 }

@@ -240,6 +240,7 @@ public final class RecordedWrite {
     /** The stored copy that the acknowledging nodes must know. Nothing names the tombstone of a delete, so only I23 judges that. */
     private @Nullable Write found(int node, Report report) {
         if (write.isDelete()) {
+            write.dotUnknown = true;
             stored(write, null, node, report);
             return write;
         }

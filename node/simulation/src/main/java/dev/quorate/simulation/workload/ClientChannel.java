@@ -1,7 +1,9 @@
 package dev.quorate.simulation.workload;
 
 import dev.quorate.core.Shard;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.simulation.world.Fleet;
@@ -9,6 +11,7 @@ import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.SimWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -100,6 +103,20 @@ final class ClientChannel {
                         answer(cluster, call, process, result, isWrite);
                     }));
         });
+    }
+
+    /** Sends a write, which a node refuses if it has waited there through a long pause. */
+    void write(SimCluster cluster, int node, Key key, ClientWrite write, Duration timeout, Consumer<Reply> waiter) {
+        long sentNanos = world.now();
+        call(
+                cluster,
+                node,
+                timeout.toNanos(),
+                process -> process.refusesLateWrite(key, world.now() - sentNanos)
+                        ? CompletableFuture.completedStage(SdkFailures.OVERLOADED)
+                        : process.router().write(write, timeout),
+                true,
+                waiter);
     }
 
     /** The loop of the client's connection answers a ping. {@code ended} learns whether the pong has come. */

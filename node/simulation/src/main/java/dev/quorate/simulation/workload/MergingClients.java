@@ -401,32 +401,25 @@ final class MergingClients implements RestorableKey {
                     null,
                     false,
                     life);
-            int ageMillis = call.ageMillis();
             ClientWrite write = intent.mutation != null
                     ? plain.with(intent.mutation)
                     : fixedMillis != 0 ? ApiCalls.until(plain, fixedMillis) : plain;
-            channel.call(
-                    noted.cluster,
-                    node,
-                    ApiCalls.TIMEOUT.toNanos(),
-                    process -> process.router().write(write.withCallAge(ageMillis), ApiCalls.TIMEOUT),
-                    true,
-                    reply -> {
-                        Result<ClientAnswer> result =
-                                reply instanceof ClientChannel.Reply.Answered answered ? answered.result() : null;
-                        boolean nothingWritten = reply instanceof ClientChannel.Reply.NotSent
-                                || result instanceof Result.Failed<ClientAnswer> failed
-                                        && failed.failure().kind().nothingWritten();
-                        if (result instanceof Result.Answered<ClientAnswer> done) {
-                            acknowledged(done.answer(), attempt);
-                        } else if (nothingWritten && attempt == 1) {
-                            history.refused(noted);
-                        } else if (attempt < MOST_ATTEMPTS) {
-                            channel.afterBackoff(() -> send(nextNode(node), attempt + 1));
-                        } else {
-                            call.end();
-                        }
-                    });
+            channel.write(noted.cluster, node, key, write.withCallAge(call.ageMillis()), ApiCalls.TIMEOUT, reply -> {
+                Result<ClientAnswer> result =
+                        reply instanceof ClientChannel.Reply.Answered answered ? answered.result() : null;
+                boolean nothingWritten = reply instanceof ClientChannel.Reply.NotSent
+                        || result instanceof Result.Failed<ClientAnswer> failed
+                                && failed.failure().kind().nothingWritten();
+                if (result instanceof Result.Answered<ClientAnswer> done) {
+                    acknowledged(done.answer(), attempt);
+                } else if (nothingWritten && attempt == 1) {
+                    history.refused(noted);
+                } else if (attempt < MOST_ATTEMPTS) {
+                    channel.afterBackoff(() -> send(nextNode(node), attempt + 1));
+                } else {
+                    call.end();
+                }
+            });
         }
 
         private int nextNode(int last) {

@@ -61,30 +61,24 @@ final class RetriedWrite {
         ClientWrite write = message(recorded.attempt(node)).withCallAge(recorded.callAgeMillis());
         SimProcess asked = cluster.process(node);
         Duration timeout = Duration.ofNanos(operation.timeoutNanos());
-        channel.call(
-                cluster,
-                node,
-                operation.timeoutNanos(),
-                process -> process.router().write(write, timeout),
-                true,
-                reply -> {
-                    if (reply instanceof ClientChannel.Reply.Answered received) {
-                        received.result()
-                                .match(
-                                        answer -> {
-                                            acknowledged(node, answer);
-                                            return true;
-                                        },
-                                        failure -> {
-                                            failed(failure, node, asked);
-                                            return false;
-                                        });
-                    } else if (reply instanceof ClientChannel.Reply.NotSent) {
-                        refused(node);
-                    } else {
-                        unknown(node, asked);
-                    }
-                });
+        channel.write(cluster, node, request.key(), write, timeout, reply -> {
+            if (reply instanceof ClientChannel.Reply.Answered received) {
+                received.result()
+                        .match(
+                                answer -> {
+                                    acknowledged(node, answer);
+                                    return true;
+                                },
+                                failure -> {
+                                    failed(failure, node, asked);
+                                    return false;
+                                });
+            } else if (reply instanceof ClientChannel.Reply.NotSent) {
+                refused(node);
+            } else {
+                unknown(node, asked);
+            }
+        });
     }
 
     private ClientWrite message(String value) {

@@ -1,5 +1,6 @@
 package dev.quorate.simulation.world;
 
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -46,6 +47,11 @@ public final class SimNetwork {
 
         /** Observes its answer to a ping of a loop whose other requests go to {@code serving}. */
         default void answersPing(SimEventLoop serving) {}
+
+        /** Whether it refuses a client's write that has waited so long for the loop that runs now. */
+        default boolean refusesLateWrite(Key key, long waitedNanos) {
+            return false;
+        }
 
         /** Observes its requests. */
         default void sent(PeerRequest request) {}
@@ -222,10 +228,15 @@ public final class SimNetwork {
             return;
         }
         Consumer<PeerReply> answer = reply -> reply(call, reply);
-        callee.loop()
-                .siblings()
-                .get(call.toLoop)
-                .run(() -> callee.receiver().onRequest(connection.caller.identity(), request, timeout, answer));
+        long arrivedNanos = world.now();
+        callee.loop().siblings().get(call.toLoop).run(() -> {
+            if (request instanceof PeerRequest.ForwardWrite write
+                    && callee.refusesLateWrite(write.key(), world.now() - arrivedNanos)) {
+                answer.accept(PeerReply.Refused.OVERLOADED);
+            } else {
+                callee.receiver().onRequest(connection.caller.identity(), request, timeout, answer);
+            }
+        });
         if (connection.breakAfterDelivery && connection.up) {
             connection.breakAfterDelivery = false;
             situations.happened(Situation.APPLIED_BUT_REPORTED_FAILED);

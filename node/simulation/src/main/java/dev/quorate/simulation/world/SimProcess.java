@@ -4,9 +4,12 @@ import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeState;
 import dev.quorate.core.Router;
 import dev.quorate.core.Shard;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ShardRange;
@@ -168,6 +171,18 @@ public final class SimProcess implements SimNetwork.Endpoint {
     @Override
     public Receiver receiver() {
         return Receiver.of(router(), supportedLevel == Feature.LATEST_LEVEL);
+    }
+
+    /**
+     * A server refuses a write whose timeout may have passed while it stood still (limping.md K10), and the owners stop a late attempt only for the
+     * longest timeout. So only such a wait is refused here. Linearizable keys and lower levels must bear any wait.
+     */
+    @Override
+    public boolean refusesLateWrite(Key key, long waitedNanos) {
+        LocalReplica replica = shard().replica();
+        return waitedNanos >= replica.config().maxTimeout().toNanos()
+                && ring().allows(Feature.OFFERS)
+                && replica.keyspace().typeOf(key) != BucketType.LINEARIZABLE;
     }
 
     @Override
