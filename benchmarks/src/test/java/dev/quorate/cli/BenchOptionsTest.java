@@ -59,7 +59,6 @@ class BenchOptionsTest {
                 "versus . --rate 1000 --in-flight 8 | --in-flight cannot be combined with --rate",
                 "versus . --reads 50,101 | --reads must be 0 to 100, not 101",
                 "versus . --in-flight 64,0 | --in-flight must be 1 to 10000",
-                "versus . --type counter | --type must be siblings, latest or linearizable",
                 "versus . --margin 10 | is not a percentage",
                 "versus . --margin 0% | is not a percentage",
                 "versus . --margin 10% --rounds 3 | --margin needs --rounds of at least 4",

@@ -9,10 +9,13 @@ import dev.quorate.sdk.Transaction;
 import dev.quorate.sdk.Transport;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.sdk.WriteOptions;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes, through the Java SDK as applications use it: requests go to owners, in a pipeline, and writes carry the context of the last one. */
@@ -27,6 +30,9 @@ public final class PipelineTarget implements Target {
     private final ReadOptions reads;
     private final WriteOptions writes;
     private WriteCall writeCall = WriteCall.put;
+    // Empty if an add takes the value of its key.
+    private List<byte[]> items = List.of();
+    private final AtomicInteger adds = new AtomicInteger();
 
     public static int mostInFlight() {
         return MOST_IN_FLIGHT;
@@ -97,6 +103,14 @@ public final class PipelineTarget implements Target {
         return this;
     }
 
+    /** Adds take so many different items in turn. Call it before the first operation. */
+    public PipelineTarget addingInTurn(int count) {
+        items = IntStream.range(0, count)
+                .mapToObj(item -> ("item " + item).getBytes(StandardCharsets.UTF_8))
+                .toList();
+        return this;
+    }
+
     @Override
     public void start(Operation operation, byte[] key, Completion completion) {
         CompletableFuture<?> answer = switch (operation) {
@@ -127,8 +141,12 @@ public final class PipelineTarget implements Target {
         return switch (writeCall) {
             case put -> bucket.putAsync(key, values.apply(key), writes);
             case increment -> bucket.incrementAsync(key, 1, writes);
-            case add -> bucket.updateSetAsync(key, List.of(values.apply(key)), List.of(), writes);
+            case add -> bucket.updateSetAsync(key, List.of(nextItem(key)), List.of(), writes);
         };
+    }
+
+    private byte[] nextItem(byte[] key) {
+        return items.isEmpty() ? values.apply(key) : items.get(Math.floorMod(adds.getAndIncrement(), items.size()));
     }
 
     private static @Nullable String problem(Object answer, boolean mustBePresent) {

@@ -63,6 +63,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl bench versus ../quorate-before --cold-start 2m --rate 1200 --starts 3"
         })
 public final class BenchVersusCommand extends OwnNodesCommand {
+    private static final int SET_ITEMS = 100;
     private static final int VALUE_SIZE = 100;
     private static final int IN_FLIGHT = 64;
     private static final Duration SUITE_TURN = Duration.ofMillis(240);
@@ -121,7 +122,8 @@ public final class BenchVersusCommand extends OwnNodesCommand {
     @Option(
             names = "--type",
             paramLabel = "TYPE",
-            description = "Type of the bucket: siblings, latest or linearizable. Default: ${DEFAULT-VALUE}.")
+            description = "Type of the bucket. Counters get increments, and sets get adds of " + SET_ITEMS
+                    + " short items in turn. Default: ${DEFAULT-VALUE}.")
     private TypeName type = TypeName.siblings;
 
     @Option(
@@ -175,7 +177,6 @@ public final class BenchVersusCommand extends OwnNodesCommand {
         reads.forEach(percent -> require(percent >= 0 && percent <= 100, "--reads must be 0 to 100, not " + percent));
         inFlight.forEach(LoadOptions::checkInFlight);
         LoadOptions.checkKeys("--key-count", keyCount);
-        require(WriteCall.of(type) == WriteCall.put, "--type must be siblings, latest or linearizable, not " + type);
         if (rates != null) {
             rates.forEach(LoadOptions::checkComparedRate);
         }
@@ -255,7 +256,9 @@ public final class BenchVersusCommand extends OwnNodesCommand {
                 .with(
                         Subject.THREE_PIPELINE,
                         three.processes(),
-                        PipelineTarget.plain(three.access(), options().timeout(), bucket, value, true));
+                        PipelineTarget.plain(three.access(), options().timeout(), bucket, value, true)
+                                .writing(WriteCall.of(type))
+                                .addingInTurn(SET_ITEMS));
     }
 
     private VersusResult compare(VersusTurns turns, VersusResult cases) throws InterruptedException {
