@@ -51,6 +51,8 @@ class OfferMistakesTest {
                 () -> REPEATED.aRestartedOwnerTakesNoOfferThatIsOlderThanItsProcess(), OfferWorld.COPIES),
         O13_AN_OLD_OWNER_SAYS_NO(() -> REPEATED.theOldOwnerOfAFlippedSlotCannotTell(), OfferWorld.COPIES),
         O13_A_NEW_OWNER_SAYS_NO(() -> REPEATED.theNewOwnerOfASlotCannotTell(), OfferWorld.COPIES),
+        O13_TWO_REPETITIONS_WITH_ONE_NUMBER_ARE_TAKEN(
+                REPEATED::ofTwoRepetitionsWithOneNumberOnlyOneIsStored, OfferWorld.COPIES),
         O14_THE_NO_OF_A_MAJORITY_IS_ENOUGH(() -> REPEATED.ofFiveOwnersFourMustDenyACall(), OfferWorld.COPIES),
         O14_A_YES_IS_ACKNOWLEDGED_AT_ONCE(
                 () -> REPEATED.aCopyThatOnlyThePartnerHoldsIsFoundAndBroughtToAQuorum(), "on one disk"),

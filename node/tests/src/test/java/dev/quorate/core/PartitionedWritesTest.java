@@ -19,6 +19,7 @@ import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.storage.Storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -153,6 +154,26 @@ class PartitionedWritesTest {
 
         assertThat(world.copiesOf("new")).as(OfferWorld.COPIES).isZero();
         assertThat(failure(write).kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
+    }
+
+    @Test
+    void aPutIsRefusedIfTheOnlyOtherOwnerIsOverloaded() {
+        OfferWorld world = sloppy(BucketType.SIBLINGS);
+        world.without(List.of(world.a), () -> world.put(world.b, "old"));
+        world.cluster.node(world.c).crash();
+        world.cluster.node(world.b).storage.refuse(Storage.Pressure.OVERLOADED);
+
+        assertThat(failure(world.begin(world.a, "new")).kind()).isEqualTo(Failure.Kind.OVERLOADED);
+        assertThat(world.copiesOf("new")).isZero();
+    }
+
+    @Test
+    void aRepeatedDeleteWithOneCopyIsNotAcknowledgedBesideAValue() {
+        OfferWorld world = sloppy(BucketType.SIBLINGS);
+        world.put(world.a, "v");
+        world.w = 1;
+
+        assertThat(failure(world.repeat(world.a, null)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
     }
 
     @Test

@@ -308,6 +308,18 @@ class RepeatedWritesTest {
     }
 
     @Test
+    void ofTwoRepetitionsWithOneNumberOnlyOneIsStored() {
+        OfferWorld world = new OfferWorld(BucketType.SET);
+        world.holdOnly(message -> isOffer(message) && message.from().equals(world.a));
+        begun(world.repeat(world.a, "v"));
+        world.without(List.of(world.a), () -> answer(world.repeat(world.c, "v")));
+
+        world.release();
+
+        world.assertStoredOnce("v");
+    }
+
+    @Test
     void anOwnerThatWasAskedBuildsNoEarlierAttempt() {
         OfferWorld world = new OfferWorld(BucketType.SET);
         world.without(List.of(world.b), () -> answer(world.repeat(world.c, "v")));

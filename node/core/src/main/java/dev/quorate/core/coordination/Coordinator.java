@@ -373,7 +373,10 @@ public final class Coordinator {
                 if (noOwnerCan(result) && !decidedByAbsence && ownership.mayBeFallback(hash)) {
                     asFallback.increment();
                     writes.write(
-                            forwarded, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
+                            agedSince(begunNanos, forwarded),
+                            hash,
+                            timeout.minusNanos(node.clock().nanos() - begunNanos),
+                            answer);
                 } else {
                     answer.accept(result);
                 }
@@ -385,7 +388,11 @@ public final class Coordinator {
             // attempt.
             forwarder.write(command, hash, owners, timeout, result -> {
                 if (noOwnerCan(result) && mayCoordinate(command, hash, owners)) {
-                    writes.write(command, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
+                    writes.write(
+                            agedSince(begunNanos, command),
+                            hash,
+                            timeout.minusNanos(node.clock().nanos() - begunNanos),
+                            answer);
                 } else {
                     answer.accept(result);
                 }
@@ -398,7 +405,11 @@ public final class Coordinator {
         }
         writes.write(command, hash, timeout, result -> {
             if (hasLostKey(result, key, hash)) {
-                route(command, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
+                route(
+                        agedSince(begunNanos, command),
+                        hash,
+                        timeout.minusNanos(node.clock().nanos() - begunNanos),
+                        answer);
                 return;
             }
             if (owners.size() == 1 || !onlyThisOwnerCannot(result, owners, key)) {
@@ -409,12 +420,16 @@ public final class Coordinator {
             // If no other owner can either, the reason found on this node is more useful than that the others are
             // unreachable.
             forwarder.write(
-                    identified(command),
+                    identified(agedSince(begunNanos, command)),
                     hash,
                     owners,
                     left,
                     there -> answer.accept(noOwnerCan(there) ? result : there));
         });
+    }
+
+    private WriteCommand agedSince(long nanos, WriteCommand command) {
+        return command.agedBy((node.clock().nanos() - nanos) / 1_000_000);
     }
 
     /** Whether nothing was written because the key's slot has moved away during the write. */

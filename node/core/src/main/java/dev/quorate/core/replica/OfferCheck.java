@@ -13,7 +13,7 @@ record OfferCheck(LocalReplica local, Capacity capacity) {
     /** The answer with which the offer is refused; null if it is taken. Call it within the update of the key. */
     @Nullable
     PeerReply objectionTo(PeerRequest.Offer offer, KeyHash hash, @Nullable StoredRecord held) {
-        if (local.fences().stops(offer.write().call(), offer.attempt())) {
+        if (local.fences().stops(offer.write().call(), offer.attempt()) || isStoredAlready(offer, hash)) {
             return PeerReply.Offered.REPEATED;
         }
         if (offer.write().call() != PeerRequest.Replicate.NO_CALL
@@ -35,5 +35,13 @@ record OfferCheck(LocalReplica local, Capacity capacity) {
         return capacity.hasRoomForPeer(held.object().valueBytes())
                 ? new PeerReply.ReadReply(held.object())
                 : PeerReply.Refused.OVERLOADED;
+    }
+
+    /** A fence cannot tell two repetitions apart to which their client has given the same number. */
+    private boolean isStoredAlready(PeerRequest.Offer offer, KeyHash hash) {
+        RecentCalls calls = local.calls();
+        return offer.attempt() > 1
+                && calls.find(offer.write().call(), hash, calls.beginOf(offer.ageMillis()))
+                        .isStored();
     }
 }

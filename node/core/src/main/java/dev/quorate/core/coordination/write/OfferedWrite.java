@@ -179,7 +179,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
             if (result instanceof Result.Answered<GetAnswer> read) {
                 basis = basis == Basis.REPETITION_IN_DOUBT ? basis : Basis.MAJORITY;
                 attempt.write(new RemovalReads.Observed(read.answer().object()));
-            } else if (removes || semantics.needsMajority(command) || mayBeAtFault(deadlineNanos)) {
+            } else if (removes || semantics.needsMajority(command) || majorityMayAnswerLater(result, deadlineNanos)) {
                 attempt.refused(coordinator.removalReads.refusal(owners));
             } else {
                 basis = basis == Basis.REPETITION_IN_DOUBT ? basis : Basis.TOO_FEW;
@@ -189,8 +189,9 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     }
 
     /** Whether a read has failed although a majority answers. Another attempt may then succeed. */
-    private boolean mayBeAtFault(long deadlineNanos) {
-        return coordinator.reads.mayBeAtFault(deadlineNanos)
+    private boolean majorityMayAnswerLater(Result<GetAnswer> read, long deadlineNanos) {
+        boolean overloaded = read.match(answer -> false, failure -> failure.kind() == Failure.Kind.OVERLOADED);
+        return (overloaded || coordinator.reads.mayBeAtFault(deadlineNanos))
                 && 2 * owners.stream().filter(coordinator::answers).count() > owners.size();
     }
 

@@ -190,7 +190,7 @@ final class Rewrites {
      * A put that leaves an older value shows as a conflict, but a delete would seem to be lost. No retry can mend that, so the failure is one that no SDK
      * repeats (rules.md O7).
      */
-    private Result<WriteAnswer> incompleteDelete() {
+    Result<WriteAnswer> incompleteDelete() {
         deletesFailed.increment();
         return WriteAttempt.unknown(
                 local.node().self(),

@@ -78,8 +78,9 @@ final class SiblingWrites implements WriteSemantics {
         if (command.attempt() <= 1 && !replicatesAgain) {
             return FollowUp.REWRITE;
         }
-        // Only "carried" tells the retry of a delete from one with an empty context, which is to remove nothing.
-        return command.isDelete() && (replicatesAgain || command.carried()) ? FollowUp.CHECK : FollowUp.NONE;
+        return command.isDelete() && (replicatesAgain || !mayMeanEmptyContext(command))
+                ? FollowUp.CHECK
+                : FollowUp.NONE;
     }
 
     /** The owners judge a write by all that it was sent with, and the retry of a delete may have kept a value (rules.md O7). */

@@ -98,9 +98,12 @@ final class WriteOffer implements Runnable {
         return repeated;
     }
 
-    /** Whether an owner has answered with a reason why this copy must not be stored without it. */
+    /** Whether an owner has answered with a reason why this copy must not be stored without it. An overloaded one may hold what the copy has missed. */
     boolean hasObjection() {
-        return missed != null || repeated || laterRing != null;
+        return missed != null
+                || repeated
+                || laterRing != null
+                || refusals != null && refusals.contains(PeerReply.Refusal.OVERLOADED);
     }
 
     /** Whether an owner has stored the copy, or may have. */

@@ -279,6 +279,8 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
                 written.numberExpiryMillis());
         if (terms.plain() && tally != null && (contest != Contest.ALONE || written.incomplete())) {
             attempt.rewrite(Objects.requireNonNull(written.dot()), answer, followUp);
+        } else if (written.incomplete() && terms.removes()) {
+            attempt.finish(coordinator.rewrites.incompleteDelete());
         } else {
             attempt.finish(Result.of(answer));
         }
