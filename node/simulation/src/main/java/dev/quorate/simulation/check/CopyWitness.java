@@ -46,6 +46,15 @@ public final class CopyWitness {
                 .add(call);
     }
 
+    /** Whether a node has stored something of the key that a call without an acknowledgement may have written. */
+    boolean hasUnansweredOffer(Key key) {
+        return watched.entrySet().stream()
+                .filter(entry -> entry.getKey().key().equals(key))
+                .map(Map.Entry::getValue)
+                .anyMatch(copies -> !copies.dots().isEmpty()
+                        && copies.calls().stream().anyMatch(WriteCall::mayBeAnUnansweredOffer));
+    }
+
     void committing(WriteBatch batch) {
         for (WriteBatch.TableMutation change : batch.changes()) {
             if (change.table() == Table.DATA && change.value() != null && !watched.isEmpty()) {

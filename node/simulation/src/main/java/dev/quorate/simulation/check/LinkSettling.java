@@ -66,8 +66,9 @@ final class LinkSettling {
 
     /** A coordinator that gives its offer up marks nothing, and reports an unknown outcome. */
     private boolean hasUnansweredOffer(Key key) {
-        return key.bucketId() == 1
-                && checks.history().key(key.bytes().utf8()).writes.stream()
+        return key.bucketId() != 1
+                ? checks.copies().hasUnansweredOffer(key)
+                : checks.history().key(key.bytes().utf8()).writes.stream()
                         .anyMatch(write -> write.isStoredOnce()
                                 && !write.onlyOffered
                                 && write.outcome() == History.Outcome.UNKNOWN);

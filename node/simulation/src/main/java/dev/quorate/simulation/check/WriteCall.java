@@ -56,6 +56,7 @@ public final class WriteCall {
     private long lastAttemptNanos;
     private int attempts;
     private boolean ended;
+    private boolean acknowledged;
     private boolean lackedMajority;
 
     /** Create it when the first attempt is sent. */
@@ -120,6 +121,7 @@ public final class WriteCall {
     /** Ends the call, and checks I23. */
     public void acknowledged(Report report) {
         end();
+        acknowledged = true;
         if (!isPromised() || terms.kind() == Kind.ADD || report.overwrite() != Overwrite.UNKNOWN) {
             return;
         }
@@ -140,6 +142,11 @@ public final class WriteCall {
     /** Whether the call has the promise of a single copy. A sloppy put or add loses it if it is repeated and a coordinator had no majority. */
     public boolean isStoredOnce() {
         return isPromised() && !(attempts > 1 && mayUseFallbacks() && anyCoordinatorLackedMajority());
+    }
+
+    /** Whether an owner may have taken an offer of it, which its coordinator has given up. */
+    boolean mayBeAnUnansweredOffer() {
+        return isPromised() && !acknowledged;
     }
 
     /** Below level 12, each attempt may be rewritten once. */
