@@ -83,6 +83,10 @@ final class PeerStream implements StreamObserver<RequestBatch> {
 
     private boolean closed;
     private int open;
+    /** The open offers that were taken, and how many of the waiting answers say so. */
+    private int taken;
+
+    private int takenUntold;
     /** Of the operations under way and of the waiting answers. */
     private long heldBytes;
     /** Of the waiting answers, and of the last messages until the socket has taken them. */
@@ -164,6 +168,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
             bytes += answer.size();
             message.answers.add(answer);
         }
+        takenUntold = 0;
         message.answeredStream = streamId;
         message.clusterMillis = service.confirmedMillis.getAsLong();
         message.share = service.share.getAsInt();
@@ -368,12 +373,29 @@ final class PeerStream implements StreamObserver<RequestBatch> {
     }
 
     private void answer(WireAnswer answer) {
+        enqueue(answer);
+        scheduleDrain();
+    }
+
+    /**
+     * While the log syncs an earlier offer, it cannot begin with this one. So the first answer may leave with the second one to that offer, and the
+     * coordinator's sync still overlaps with this node's. Any other message takes it along too, such as the answer to the ping that follows a long wait.
+     */
+    private void answerTaken(WireAnswer answer) {
+        enqueue(answer);
+        if (taken <= takenUntold) {
+            scheduleDrain();
+        }
+        taken++;
+        takenUntold++;
+    }
+
+    private void enqueue(WireAnswer answer) {
         if (!closed) {
             int size = answer.size();
             (size > SMALL_BYTES ? largeAnswers : answers).add(answer);
             heldBytes += size;
             owe(size);
-            scheduleDrain();
         }
     }
 
@@ -406,6 +428,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
                 bytes += answer.size();
                 message.answers.add(answer);
             }
+            takenUntold = 0;
             // At least one large answer, however many small ones there are.
             for (boolean room = true; room && !largeAnswers.isEmpty(); room = bytes < PeerLimits.BATCH_BYTES) {
                 WireAnswer answer = largeAnswers.remove();
@@ -487,6 +510,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         private final @Nullable Key key;
         private final int size;
         private final Metrics.Counter traffic;
+        private boolean isTaken;
         private boolean over;
         private DeadlineWheel.Handle expiry = DeadlineWheel.Handle.NONE;
 
@@ -500,7 +524,9 @@ final class PeerStream implements StreamObserver<RequestBatch> {
 
         @Override
         public void accept(PeerReply reply) {
-            if (reply.isLast() ? leave() : !over) {
+            if (!reply.isLast()) {
+                take(new WireAnswer(id, reply));
+            } else if (leave()) {
                 WireAnswer answer = new WireAnswer(id, reply);
                 boolean tooLarge = answer.size() > largestOperation;
                 if (tooLarge) {
@@ -518,6 +544,14 @@ final class PeerStream implements StreamObserver<RequestBatch> {
                 }
                 traffic.add(answer.size());
                 answer(answer);
+            }
+        }
+
+        private void take(WireAnswer answer) {
+            if (!over && !isTaken) {
+                isTaken = true;
+                traffic.add(answer.size());
+                answerTaken(answer);
             }
         }
 
@@ -544,6 +578,9 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         void expire() {
             if (leave()) {
                 receive();
+                if (isTaken) {
+                    scheduleDrain();
+                }
             }
         }
 
@@ -554,6 +591,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
             over = true;
             expiry.cancel();
             open--;
+            taken -= isTaken ? 1 : 0;
             heldBytes -= size;
             Check.state(open >= 0 && heldBytes >= 0, "a request of a peer ended twice");
             return true;

@@ -182,6 +182,27 @@ class PeerGrpcServiceTest {
     }
 
     @Test
+    void theFirstAnswerToAnOfferLeavesWithTheSecondOneToAnEarlierOffer() throws Exception {
+        Caller caller = new Caller();
+        caller.greet();
+        caller.out.onNext(ExchangeRequest.newBuilder()
+                .addOperations(GeneratedPeerCodec.operation(11, REQUEST, Duration.ofSeconds(30)))
+                .addOperations(GeneratedPeerCodec.operation(12, REQUEST, Duration.ofSeconds(30)))
+                .build());
+        Asked first = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        Asked second = asked.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        loop.execute(() -> first.answer().accept(PeerReply.Offered.TAKEN));
+        assertThat(caller.next().getAnswersList()).extracting(PeerAnswer::getId).containsExactly(11L);
+
+        loop.execute(() -> {
+            second.answer().accept(PeerReply.Offered.TAKEN);
+            loop.after(Duration.ofMillis(1), () -> first.answer().accept(PeerReply.Replicated.INSTANCE));
+        });
+
+        assertThat(caller.next().getAnswersList()).extracting(PeerAnswer::getId).containsExactly(12L, 11L);
+    }
+
+    @Test
     void anAnswerThatThePeerCannotReceiveBecomesARefusal() throws Exception {
         Caller caller = new Caller();
         caller.greet();
