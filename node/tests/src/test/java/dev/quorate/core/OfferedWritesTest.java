@@ -22,6 +22,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -67,6 +68,24 @@ class OfferedWritesTest {
         world.cluster.node(world.b).storage.sync();
         world.cluster.deliver();
         assertThat(answer(write).report().acknowledged()).containsExactly(world.a, world.b);
+    }
+
+    @Test
+    void theCoordinatorReadsItsRecordAgainOnlyIfThatHasChanged() {
+        OfferWorld world = new OfferWorld(BucketType.SET);
+        world.cluster.releaseAll();
+        var storage = world.cluster.node(world.a).storage;
+        int before = storage.gets(Table.DATA);
+        world.put(world.a, "first");
+        assertThat(storage.gets(Table.DATA) - before).isOne();
+
+        world.holdOnly(message -> answersOffer(message) && message.to().equals(world.a));
+        var add = world.begin(world.a, "offered");
+        world.put(world.c, "meanwhile");
+        world.release();
+
+        answer(add);
+        assertThat(world.recordOf(world.a).siblings()).hasSize(3);
     }
 
     @Test

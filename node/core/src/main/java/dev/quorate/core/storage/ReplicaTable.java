@@ -29,6 +29,8 @@ public final class ReplicaTable {
     /** Updates that may wait behind one read of one key. */
     static final int MAX_WAITING = 4096;
 
+    private static final int CHANGE_COUNTS = 1 << 10;
+
     private static final Lookup ERASED = new Lookup.Damaged("it may have been in a damaged block");
 
     /** Logs changes for the change feeds. */
@@ -57,6 +59,8 @@ public final class ReplicaTable {
     private final LeafRebuild rebuild;
     // Only used for look-ups: its order is never visible. Has a key only while a read of it is under way.
     private final Map<KeyHash, ArrayDeque<Update>> waiting = new HashMap<>();
+    // How often the records were changed, by the last bits of their hashes.
+    private final long[] changes = new long[CHANGE_COUNTS];
     private final Metrics.Counter queued;
     private final Metrics.Counter refused;
     private final Metrics.Counter damaged;
@@ -176,6 +180,24 @@ public final class ReplicaTable {
         return update(new Update(key, hash, body, true), hash);
     }
 
+    /** Changes whenever the record with that hash may have changed. */
+    public long stampOf(KeyHash hash) {
+        return changes[indexOf(hash)] + damages.count() + damages.spans();
+    }
+
+    private static int indexOf(KeyHash hash) {
+        return (int) hash.low() & CHANGE_COUNTS - 1;
+    }
+
+    /** The same without a second read, unless the record has changed since an update found it with that {@link #stampOf stamp}. */
+    public boolean update(Key key, KeyHash hash, Lookup found, long stamp, Consumer<Lookup> body) {
+        if (stamp != stampOf(hash) || !waiting.isEmpty() && waiting.containsKey(hash)) {
+            return update(key, hash, body);
+        }
+        body.accept(found);
+        return true;
+    }
+
     /** The same by hash, whatever the key is. */
     public boolean update(KeyHash hash, Consumer<Lookup> body) {
         return update(new Update(null, hash, body, true), hash);
@@ -264,6 +286,7 @@ public final class ReplicaTable {
             due.delete(batch, new DueTable.Reminder(reminderSeconds, hash));
         }
         hints.index(batch, hash, held, null);
+        changes[indexOf(hash)]++;
         order.delete(batch, held.key());
         addToLeaf(batch, hash, held, null, delta(hash, held, null));
         return joint.commit(hash, batch);
@@ -287,6 +310,7 @@ public final class ReplicaTable {
         WriteBatch batch = new WriteBatch();
         StoredRecord record = journal == null || next == null ? next : journal.note(batch, hash, null, next, true);
         if (record == null) {
+            changes[indexOf(hash)]++;
             batch.andDelete(Table.DATA, hash.toBytes());
         } else {
             put(batch, hash, record);
@@ -305,6 +329,7 @@ public final class ReplicaTable {
     }
 
     private void put(WriteBatch batch, KeyHash hash, StoredRecord record) {
+        changes[indexOf(hash)]++;
         beforePut.accept(record.key());
         emptyLeaves.stored(hash);
         batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));

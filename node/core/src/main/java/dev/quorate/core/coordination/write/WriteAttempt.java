@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteAttempt implements WriteSemantics.Outcome {
     private static final String TOO_MANY_WRITES = "too many writes of this key are waiting";
+    private static final int MAX_KEPT_BYTES = 4 << 10;
     private static final String SLOT_MOVED = "the slot moved to another node before the write began";
 
     private final WriteCoordinator coordinator;
@@ -70,6 +71,9 @@ final class WriteAttempt implements WriteSemantics.Outcome {
     private @Nullable StoredRecord replaced;
     private @Nullable StoredRecord basis;
     private @Nullable Dot firstDot;
+    // What an offered write has found, if that is small enough to keep until it is stored.
+    private @Nullable Lookup keptLookup;
+    private long keptStamp;
     private int expirySeconds;
 
     WriteAttempt(
@@ -203,7 +207,11 @@ final class WriteAttempt implements WriteSemantics.Outcome {
     }
 
     private void withRecord(Consumer<Lookup> step) {
-        if (!local.records().update(key, hash, step)) {
+        Lookup earlier = keptLookup;
+        keptLookup = null;
+        if (!(earlier == null
+                ? local.records().update(key, hash, step)
+                : local.records().update(key, hash, earlier, keptStamp, step))) {
             finish(neverBegan(TOO_MANY_WRITES));
         }
     }
@@ -339,6 +347,9 @@ final class WriteAttempt implements WriteSemantics.Outcome {
             return;
         }
         expirySeconds = local.lifetimes().expiryOf(command);
+        keptLookup =
+                offered != null && (stored == null || stored.object().valueBytes() <= MAX_KEPT_BYTES) ? lookup : null;
+        keptStamp = local.records().stampOf(hash);
         build(stored, coordinator.offers.basis(hash, held, replacesOffers), effective);
     }
 
@@ -595,6 +606,7 @@ final class WriteAttempt implements WriteSemantics.Outcome {
 
     private void end() {
         enter(WritePhase.FINISHED);
+        keptLookup = null;
         timer.cancel();
         fanOut.over();
     }
