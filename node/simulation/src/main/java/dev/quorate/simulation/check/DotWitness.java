@@ -52,6 +52,9 @@ final class DotWitness {
         /** The call of an offered delete, which must get no other dot from any node; empty for other writes. */
         private String call = "";
 
+        /** The context with which the same copy was offered again, after later writes of its coordinator had overtaken it (rules.md O10). */
+        private CausalContext offeredAgainWith = CausalContext.EMPTY;
+
         private boolean stored;
 
         Minted(String key, Sibling sibling, @Nullable Write write, BitSet replaced) {
@@ -117,6 +120,10 @@ final class DotWitness {
     void offered(SimProcess process, PeerRequest.Offer offer) {
         Key key = offer.key();
         VersionedObject object = offer.write().object();
+        Minted earlier = offers.get(attemptOf(offer));
+        if (earlier != null && object.dots().stream().allMatch(minted::containsKey)) {
+            earlier.offeredAgainWith = object.context();
+        }
         for (Sibling sibling : object.siblings()) {
             if (!minted.containsKey(sibling.dot())) {
                 Minted birth = mint(process, key, sibling, pastOf(key, object), true);
@@ -183,12 +190,14 @@ final class DotWitness {
                 && (put == null
                         ? mayRewriteADelete(after, sibling.dot())
                         : hadFirstAttempt(process, put) && mayBeRewritten(put, sibling.dot()));
-        // A sole owner lets a repetition replace too, if it has not stored the call.
+        // A sole owner lets a repetition replace too, if it has not stored the call. A fallback may have.
         boolean replaces = put == null
                 ? hasOpenPlainDelete(key)
                 : put.replacesUnseen()
                         && (hadFirstAttempt(process, put)
-                                || withOffers && put.copies.stream().allMatch(copy -> copy.onlyOffered));
+                                || withOffers
+                                        && (history.replicas(put.cluster) == 1
+                                                || put.copies.stream().allMatch(copy -> copy.onlyOffered)));
         // At that level, a plain write also replaces the open offers of its coordinator, and what that has read.
         if (rewrite || replaces && withOffers) {
             replaced.or(pastOf(key, after.object()));
@@ -405,6 +414,13 @@ final class DotWitness {
             }
         }
         return covered;
+    }
+
+    /** The answer's context, and what later writes that were stored together with this one have replaced in its place. */
+    CausalContext replacedWith(Write write, CausalContext answered) {
+        Dot dot = dotOfWrite.get(write);
+        Minted birth = dot == null ? null : minted.get(dot);
+        return birth == null ? answered : answered.union(birth.offeredAgainWith);
     }
 
     /** The dot with which a write was committed; null if it never was. */

@@ -297,7 +297,9 @@ public final class RecordedWrite {
                         : cluster.isFenced(cluster.setup().n() / 2 + 1) || !history.wasAnyRemoved(0, world.now()));
         copy.reported(promised, promised && rewritten);
         if (promised) {
-            copy.covered = context == null ? null : witness.records().coveredOrCollected(key, context);
+            copy.covered = context == null
+                    ? null
+                    : witness.records().coveredOrCollected(key, dots.replacedWith(copy, context));
             situations.happened(Situation.OVERWROTE);
         }
     }
