@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
@@ -59,9 +60,13 @@ class GrowthTracesTest {
 
     private boolean mostOldOwnersAreCutOffDuringTheCopy() {
         GrowthWorld world = new GrowthWorld(3);
+        Bytes absent = ClientCalls.answer(world.get(3, "seen")).contextToken();
         world.raiseTo(5);
         world.isolate(4, 5);
-        return world.acknowledges(3, "k") && world.misses(5, "k");
+        // A put with a context is not offered, so only its quorum makes it wait for the old owners.
+        var withContext = world.write(3, ManualCluster.put("seen", "v", absent));
+        return world.outcomeOf(withContext) instanceof Result.Answered && world.misses(5, "seen")
+                || world.acknowledges(3, "k") && world.misses(5, "k");
     }
 
     private boolean aBlockingReadShowsAnUnfinishedWrite() {

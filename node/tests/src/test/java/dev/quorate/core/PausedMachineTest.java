@@ -18,6 +18,7 @@ import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.ClusterClock;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,11 @@ class PausedMachineTest {
     private MergingWorld world;
 
     private void start(BucketType type) {
-        world = new MergingWorld(type);
+        start(new MergingWorld(type));
+    }
+
+    private void start(MergingWorld fresh) {
+        world = fresh;
         world.cluster.nodes().forEach(node -> {
             node.electorate = Electorate.ALL_MEMBERS;
             node.start();
@@ -80,7 +85,12 @@ class PausedMachineTest {
     @ParameterizedTest
     @CsvSource({"700, false", "700, true", "18000, false", "18000, true"})
     void aLateAttemptDoesNotTakeTheItemOfALaterAdd(long pauseMillis, boolean addHasEnded) {
-        start(BucketType.SET);
+        lateAttemptMeetsLaterAdd(Feature.OFFERS.level() - 1, pauseMillis, addHasEnded);
+        lateAttemptMeetsLaterAdd(Feature.LATEST_LEVEL, pauseMillis, addHasEnded);
+    }
+
+    private void lateAttemptMeetsLaterAdd(int level, long pauseMillis, boolean addHasEnded) {
+        start(new MergingWorld(BucketType.SET, level));
         long untilMillis = clock().wallMillis() + 500;
         long afterPauseMillis = untilMillis + pauseMillis;
         world.cluster.node(world.a).pauseMachine(Duration.ofMillis(pauseMillis));
@@ -106,11 +116,13 @@ class PausedMachineTest {
                 .containsExactly("7");
     }
 
+    /** An offered add does not need these rules, because its partner refuses it for the missed mark. */
     @ParameterizedTest
     @ValueSource(strings = {"N9_AN_OWNER_HIDES_ITS_MARKS", "N9_AN_ADD_IGNORES_MISSED_MARKS"})
     @WithMistakes
     void anAddWithoutTheMarksIsCaught(String mistake) {
-        assertThatThrownBy(() -> Planted.during(mistake, () -> aLateAttemptDoesNotTakeTheItemOfALaterAdd(700, false)))
+        assertThatThrownBy(() ->
+                        Planted.during(mistake, () -> lateAttemptMeetsLaterAdd(Feature.OFFERS.level() - 1, 700, false)))
                 .hasMessageContaining("the items");
     }
 

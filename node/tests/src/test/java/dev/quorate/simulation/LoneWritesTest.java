@@ -146,10 +146,22 @@ class LoneWritesTest extends UnattendedCluster {
     @Test
     void aRetryThatFallsBackToOneIsNotedToo() {
         start();
+        assertThatARetryIsNoted(Bytes.EMPTY);
+    }
+
+    /** A write with a context is not offered, so the retry finds the copy that the first attempt has stored. */
+    @Test
+    void soIsARetryOfAStoredWrite() {
+        start();
+        assertThatARetryIsNoted(OperatedCluster.answer(tryPut(4, 0, "old", Consistency.ALL, null))
+                .contextToken());
+    }
+
+    private void assertThatARetryIsNoted(Bytes context) {
         inflict(Fault.Kind.CUT_FROM_PEERS, 4, 1000, 0);
         fleet.world().pass(MILLI);
-        assertThat(attempt(Consistency.QUORUM, 1).toString()).contains("QUORUM_NOT_MET");
-        assertThat(attempt(Consistency.ONE, 2)).isInstanceOf(Result.Answered.class);
+        assertThat(attempt(context, Consistency.QUORUM, 1).toString()).contains("QUORUM_NOT_MET");
+        assertThat(attempt(context, Consistency.ONE, 2)).isInstanceOf(Result.Answered.class);
         awaitReplacement();
         assertThat(fates(false)).as("rescued writes").containsEntry(0, RescueFate.WAITING);
     }
@@ -162,7 +174,7 @@ class LoneWritesTest extends UnattendedCluster {
                 "Y11_ANY_NODE_ACKNOWLEDGES_ALONE",
                 this::oneOtherNodeAloneAcknowledgesNothingSinceItHasNoNote,
                 "the answer");
-        assertCaught("Y11_A_RETRY_LEAVES_NO_NOTE", this::aRetryThatFallsBackToOneIsNotedToo, "rescued writes");
+        assertCaught("Y11_A_RETRY_LEAVES_NO_NOTE", this::soIsARetryOfAStoredWrite, "rescued writes");
         assertCaught(
                 "Y11_ANY_EXCHANGE_DROPS_THE_NOTE", this::exchangesWhoseRecordsAreRefusedDropNoNote, "rescued writes");
     }
@@ -215,19 +227,20 @@ class LoneWritesTest extends UnattendedCluster {
     }
 
     private Result<ClientAnswer> tryPut(int machine, int key, String value, Consistency level, Duration ttl) {
-        return send(machine, request(key, value, level, ttl, Bytes.EMPTY, 1));
+        return send(machine, request(key, value, Bytes.EMPTY, level, ttl, Bytes.EMPTY, 1));
     }
 
-    private Result<ClientAnswer> attempt(Consistency level, int number) {
-        return send(4, request(0, "value", level, null, Bytes.utf8("id"), number));
+    private Result<ClientAnswer> attempt(Bytes context, Consistency level, int number) {
+        return send(4, request(0, "value", context, level, null, Bytes.utf8("id"), number));
     }
 
-    private ClientWrite request(int key, String value, Consistency level, Duration ttl, Bytes id, int attempt) {
+    private ClientWrite request(
+            int key, String value, Bytes context, Consistency level, Duration ttl, Bytes id, int attempt) {
         return new ClientWrite(
                 Bucket.DEFAULT_NAME,
                 Bytes.utf8(ownKeys.get(key)),
                 value == null ? null : Bytes.utf8(value),
-                Bytes.EMPTY,
+                context,
                 level,
                 OptionalInt.empty(),
                 OptionalInt.empty(),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.simulation.plan.PausePlans;
 import dev.quorate.simulation.plan.PausePlans.Past;
+import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,12 +46,17 @@ class PauseSimulationTest {
         long found = CatchingSeeds.of(PauseSimulationTest.class)
                 .find(
                         mistake,
-                        seed -> Mistaken.run(PausePlans.plan(seed, past, 1), mistake)
+                        seed -> Mistaken.run(plan(seed, past), mistake)
                                 .invariants()
                                 .contains(invariant));
 
-        assertThat(Simulation.run(PausePlans.plan(found, past, 1), new Subject())
-                        .violations())
+        assertThat(Simulation.run(plan(found, past), new Subject()).violations())
                 .isEmpty();
+    }
+
+    /** With offers, the owners' fences stop an old attempt too, and these plans end before a fence is forgotten (rules.md O13). */
+    private static Plan plan(long seed, Past past) {
+        Plan plan = PausePlans.plan(seed, past, 1);
+        return past == Past.ATTEMPTS ? BeforeOffers.of(plan) : plan;
     }
 }

@@ -6,7 +6,6 @@ import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.workload.ClientOp;
 import dev.quorate.simulation.workload.KeyValueWorkload;
-import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.List;
 
@@ -19,11 +18,7 @@ final class PlainWritePlans {
 
     /** A plan whose cluster stays at the level before offers, and so writes a second copy. */
     static Plan withRewrites(long seed) {
-        Plan plan = plan(seed);
-        Deployment usual = plan.first().deployment();
-        Deployment former = new Deployment(
-                usual.datacenters(), Feature.OFFERS.level() - 1, 0, usual.localPercent(), usual.lifecycle());
-        return new Plan(List.of(plan.first().withDeployment(former)), plan.links(), plan.workloads());
+        return BeforeOffers.of(plan(seed));
     }
 
     static Plan plan(long seed) {
