@@ -15,6 +15,7 @@ import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.workload.ExpiryWorkload;
 import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.workload.RaceWorkload;
+import dev.quorate.simulation.world.LinkSpec;
 import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.Subject;
 import java.util.Comparator;
@@ -152,11 +153,18 @@ class LifecycleSimulationTest {
     void aPlantedMistakeIsCaught(String mistake, String invariant) {
         long first = CATCHING.find(
                 mistake,
-                seed -> Mistaken.run(LifecyclePlans.plan(seed), mistake).violations().stream()
-                        .anyMatch(violation -> violation.invariant().equals(invariant)));
+                seed -> canShow(LifecyclePlans.plan(seed), mistake)
+                        && Mistaken.run(LifecyclePlans.plan(seed), mistake).violations().stream()
+                                .anyMatch(violation -> violation.invariant().equals(invariant)));
 
         assertThat(Simulation.run(LifecyclePlans.plan(first), new Subject()).violations())
                 .as("seed %d without the mistake", first)
                 .isEmpty();
+    }
+
+    /** Only one plan in 14 has a chain of three clusters, so the search for its mistake runs no other. */
+    private static boolean canShow(Plan plan, String mistake) {
+        return !mistake.equals("L10_TWO_CLUSTERS_OF_A_CHAIN_COLLECT")
+                || plan.clusters().size() == 3 && plan.links().shape() == LinkSpec.Shape.CHAIN_THEN_MESH;
     }
 }

@@ -9,6 +9,11 @@ import dev.quorate.simulation.check.TransactionHistory;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.TransactionPlans;
 import dev.quorate.simulation.workload.BankWorkload;
+import dev.quorate.simulation.workload.Moment;
+import dev.quorate.simulation.workload.RestoredRun;
+import dev.quorate.simulation.workload.SnapshotWorkload;
+import dev.quorate.simulation.workload.SnapshotWorkload.PlannedSnapshot;
+import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.Subject;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("full")
 class TransactionSimulationTest {
     private static final int SEEDS = 42;
+    private static final long BUSY_NANOS = 400_000_000;
 
     enum Mistake {
         M2_CHECKS_TAKE_NO_LOCK,
@@ -73,8 +79,30 @@ class TransactionSimulationTest {
                 .isEmpty();
     }
 
-    /** Every third plan has snapshots. */
     private static Plan planFor(Mistake mistake, long seed) {
-        return TransactionPlans.plan(mistake.name().startsWith("M12") ? 3 * seed : seed);
+        return mistake.name().startsWith("M12") ? busySnapshot(seed) : TransactionPlans.plan(seed);
+    }
+
+    /** A usual plan with outages, in which the bank is the only client and works during one short snapshot. Otherwise a cut seldom meets a transfer. */
+    private static Plan busySnapshot(long seed) {
+        // Every third plan has snapshots, and every seventh of those has only outages.
+        Plan usual = TransactionPlans.plan(21 * seed, 1);
+        SnapshotWorkload all =
+                (SnapshotWorkload) usual.workloads().get(usual.workloads().size() - 1);
+        SimRandom random = SimRandom.fork(seed, "busy snapshot", 0);
+        PlannedSnapshot snapshot =
+                new PlannedSnapshot(all.snapshots().get(0).atNanos(), random.between(0, BUSY_NANOS / 2));
+        List<Moment> transfers = Moment.scatter(random, 60, BUSY_NANOS).stream()
+                .map(moment -> new Moment(snapshot.atNanos() + moment.atNanos()))
+                .toList();
+        RestoredRun restored =
+                new RestoredRun(all.restored().cluster(), List.of(new BankWorkload(List.of())), List.of());
+        return new Plan(
+                usual.clusters(),
+                usual.links(),
+                List.of(
+                        new BankWorkload(transfers),
+                        new SnapshotWorkload(
+                                all.shortLived(), all.firstVersion(), List.of(snapshot), restored, List.of())));
     }
 }
