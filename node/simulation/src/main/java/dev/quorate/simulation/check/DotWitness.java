@@ -216,9 +216,14 @@ final class DotWitness {
             findings.violated("I8", name, process.name() + " has " + sibling + ", which its node never minted");
         }
         Write put = putOf(key, sibling);
-        Write copy = put == null ? null : history.copyOf(put);
+        // Only the put's own cluster may copy it. Any other dot stands for the put itself, so what has replaced that
+        // must replace it too.
+        Dot first = put == null ? null : dotOfWrite.get(put);
+        boolean foreign = first != null
+                && first.actor().cluster() != sibling.dot().actor().cluster();
+        Write copy = put == null || foreign ? put : history.copyOf(put);
         Minted birth = new Minted(name, sibling, copy, replaced);
-        if (put != null && copy != null) {
+        if (put != null && copy != null && !foreign) {
             birth.request = put.request();
             copy.onlyOffered = true;
             dotOfWrite.put(copy, sibling.dot());
@@ -226,7 +231,7 @@ final class DotWitness {
                 copy.coordinatorHeld(replaced);
                 situations.happened(Situation.BLIND_WRITE_SUPERSEDED);
             }
-        } else if (sibling.kind() != Sibling.Content.TOMBSTONE) {
+        } else if (put == null && sibling.kind() != Sibling.Content.TOMBSTONE) {
             findings.violated("I3", name, "never written: " + sibling);
         }
         minted.put(sibling.dot(), birth);
