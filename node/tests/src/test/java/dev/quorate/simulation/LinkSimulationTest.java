@@ -8,12 +8,14 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ReplicaTable;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.plan.LinkPlans;
+import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.workload.Stage;
 import dev.quorate.simulation.workload.Workload;
 import dev.quorate.simulation.world.SimCluster;
@@ -21,6 +23,7 @@ import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,7 +75,6 @@ class LinkSimulationTest {
                 arguments("L3_ANY_ACKNOWLEDGEMENT_REMOVES_THE_MARK", Violation.UNMARKED),
                 arguments("L4_ONLY_THE_NEWEST_SIBLING_IS_SENT", "I1"),
                 arguments("L5_ONE_OWNER_ACKNOWLEDGES_ALONE", Violation.NOT_DURABLE),
-                arguments("L6_THE_RECEIVER_MINTS_DOTS", "I12"),
                 arguments("L7_MERGES_ARE_MARKED_TOO", Violation.ENDLESS),
                 arguments("L8_A_BUCKET_WITH_ANOTHER_DICTIONARY_IS_CARRIED", Violation.GARBLED),
                 arguments("L9_THE_CLUSTERS_ARE_NOT_COMPARED", Violation.DIFFERENT));
@@ -83,6 +85,35 @@ class LinkSimulationTest {
     @WithMistakes
     void aPlantedMistakeIsCaught(String mistake, String invariant) {
         assertCaught(mistake, invariant, seed -> Mistaken.run(LinkPlans.plan(seed), mistake));
+    }
+
+    /** With this mistake the clusters exchange new copies until the run gives up, which takes long unless they are small. */
+    @Test
+    @WithMistakes
+    void aReceiverThatMintsDotsBringsDeletedValuesBack() {
+        String mistake = "L6_THE_RECEIVER_MINTS_DOTS";
+        long caught = CatchingSeeds.of(LinkSimulationTest.class)
+                .find(
+                        mistake,
+                        seed -> Mistaken.run(twoSingleNodes(seed), mistake)
+                                .invariants()
+                                .contains("I12"));
+
+        assertThat(Simulation.run(twoSingleNodes(caught), new Subject()).violations())
+                .as("seed %d without the mistake", caught)
+                .isEmpty();
+    }
+
+    private static Plan twoSingleNodes(long seed) {
+        return LongStream.iterate(seed * 10_000, next -> next + 1)
+                .mapToObj(LinkPlans::plan)
+                .filter(plan -> plan.clusters().size() == 2
+                        && plan.clusters().stream()
+                                .allMatch(cluster -> cluster.setup().nodes() == 1)
+                        && !plan.first().deployment().collects()
+                        && plan.first().deployment().level() == Feature.LATEST_LEVEL)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

@@ -100,8 +100,13 @@ final class GeneratedPeerCodec {
     static PeerReply reply(PeerAnswer answer) {
         return switch (answer.getAnswerCase()) {
             case OFFERED ->
-                PeerReply.Offered.valueOf(
-                        answer.getOffered().getOutcome().name().replace(OUTCOME, ""));
+                switch (answer.getOffered().getOutcome()) {
+                    case OFFER_OUTCOME_TAKEN -> PeerReply.Offered.TAKEN;
+                    case OFFER_OUTCOME_TAKEN_UNDER_OLD_ROW -> PeerReply.Offered.TAKEN_UNDER_OLD_ROW;
+                    case OFFER_OUTCOME_REPEATED -> PeerReply.Offered.REPEATED;
+                    case OFFER_OUTCOME_UNSPECIFIED, UNRECOGNIZED ->
+                        throw new IllegalArgumentException("an offer with no known outcome");
+                };
             case REPLICATED ->
                 new PeerReply.Replicated(PeerCodec.contest(
                         answer.getReplicated().getAlone(),
