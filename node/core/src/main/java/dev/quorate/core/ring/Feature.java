@@ -75,6 +75,9 @@ public enum Feature {
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
+    /** The lowest level at which this release runs, which is the highest of the previous release. */
+    public static final int OLDEST_LEVEL = 11;
+
     /** The highest level that this release supports. */
     public static final int LATEST_LEVEL = 12;
 
