@@ -16,6 +16,9 @@ public final class Standstill {
     /** A tick that is late by more than this shows a standstill. That counts from the tick before, so it is too long by up to as much. */
     static final Duration TICK = Duration.ofMillis(100);
 
+    /** Any longer standstill is noticed, wherever between two ticks it begins. */
+    public static final Duration MIN_NOTICED = TICK.multipliedBy(2);
+
     /** A backlog takes several looks at the sockets. Together these are shorter than the delay after which a client repeats a refused write. */
     static final int LOOKS = 5;
 

@@ -112,7 +112,7 @@ final class ClientChannel {
                 cluster,
                 node,
                 timeout.toNanos(),
-                process -> process.refusesLateWrite(key, world.now() - sentNanos)
+                process -> process.refusesLateWrite(key, world.now() - sentNanos, timeout)
                         ? CompletableFuture.completedStage(SdkFailures.OVERLOADED)
                         : process.router().write(write, timeout),
                 true,

@@ -49,7 +49,7 @@ public final class SimNetwork {
         default void answersPing(SimEventLoop serving) {}
 
         /** Whether it refuses a client's write that has waited so long for the loop that runs now. */
-        default boolean refusesLateWrite(Key key, long waitedNanos) {
+        default boolean refusesLateWrite(Key key, long waitedNanos, Duration timeout) {
             return false;
         }
 
@@ -231,7 +231,7 @@ public final class SimNetwork {
         long arrivedNanos = world.now();
         callee.loop().siblings().get(call.toLoop).run(() -> {
             if (request instanceof PeerRequest.ForwardWrite write
-                    && callee.refusesLateWrite(write.key(), world.now() - arrivedNanos)) {
+                    && callee.refusesLateWrite(write.key(), world.now() - arrivedNanos, timeout)) {
                 answer.accept(PeerReply.Refused.OVERLOADED);
             } else {
                 callee.receiver().onRequest(connection.caller.identity(), request, timeout, answer);

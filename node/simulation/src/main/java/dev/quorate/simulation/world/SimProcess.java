@@ -8,11 +8,12 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.runtime.Standstill;
+import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -174,15 +175,15 @@ public final class SimProcess implements SimNetwork.Endpoint {
     }
 
     /**
-     * A server refuses a write whose timeout may have passed while it stood still (limping.md K10), and the owners stop a late attempt only for the
-     * longest timeout. So only such a wait is refused here. Linearizable keys and lower levels must bear any wait.
+     * A server refuses a write whose timeout may have passed while it stood still (limping.md K10). Linearizable keys and the level below
+     * offers must bear any wait.
      */
     @Override
-    public boolean refusesLateWrite(Key key, long waitedNanos) {
-        LocalReplica replica = shard().replica();
-        return waitedNanos >= replica.config().maxTimeout().toNanos()
+    public boolean refusesLateWrite(Key key, long waitedNanos, Duration timeout) {
+        return waitedNanos >= timeout.toNanos()
+                && waitedNanos > Standstill.MIN_NOTICED.toNanos()
                 && ring().allows(Feature.OFFERS)
-                && replica.keyspace().typeOf(key) != BucketType.LINEARIZABLE;
+                && shard().replica().keyspace().typeOf(key) != BucketType.LINEARIZABLE;
     }
 
     @Override
