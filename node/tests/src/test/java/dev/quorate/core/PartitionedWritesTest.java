@@ -13,6 +13,7 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Overwrite;
@@ -195,6 +196,41 @@ class PartitionedWritesTest {
 
         world.settle();
         assertThat(world.values(world.c)).containsExactlyInAnyOrder("old", "new");
+    }
+
+    /** An add whose window is open now, and follows those of its earlier attempts. */
+    private static ClientWrite addInWindow(OfferWorld world, int attempt) {
+        world.cluster.pass(Duration.ofMillis(100));
+        long nowMillis = world.replica(world.a).node().clock().wallMillis();
+        return world.attempt(attempt, "v").within(new AttemptWindow(attempt == 1 ? 0 : nowMillis - 1, nowMillis + 50));
+    }
+
+    @Test
+    void anAddIsNotAcknowledgedWhileACopyFromTheOtherSideMayFollow() {
+        OfferWorld world = sloppy(BucketType.SET);
+        world.cluster.pass(Duration.ofSeconds(30));
+        world.isolate(world.c, world.others.get(0));
+        answer(world.send(world.a, addInWindow(world, 1)));
+        answer(world.send(world.c, addInWindow(world, 2)));
+
+        var third = world.send(world.b, addInWindow(world, 3));
+
+        assertThat(world.copiesOf("v")).isEqualTo(2);
+        assertThat(third.getNow(null)).as(REFUSAL).isInstanceOf(Result.Failed.class);
+        assertThat(failure(third).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SLOPPY, 1, 2", "SLOPPY, 2, 3", "STRICT, 1, 3"})
+    void anAddIsAcknowledgedIfNoSloppyAttemptLiesBetweenItAndTheStoredOne(Mode mode, int stored, int last) {
+        OfferWorld world = new OfferWorld(BucketType.SET);
+        world.mode = mode;
+        world.cluster.pass(Duration.ofSeconds(30));
+        answer(world.send(world.a, addInWindow(world, stored)));
+
+        answer(world.send(world.b, addInWindow(world, last)));
+
+        world.assertStoredOnce("v");
     }
 
     @Test

@@ -128,6 +128,19 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
 
     @Override
     public void callStored(VersionedObject record, boolean overwrote) {
+        if (mayBeSloppy()
+                && node.table().members().size() > terms.owners().size()
+                && semantics.mayMissLaterCopy(command, record)) {
+            coordinator.offerMetrics.repetitionsInDoubt().increment();
+            // No further attempt could tell more, and no SDK repeats this failure.
+            attempt.refused(
+                    Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
+                            .with("node", node.self())
+                            .with(
+                                    "cause",
+                                    "an attempt of this add is stored, but a later one may still wait in hints, and would add the items once more"));
+            return;
+        }
         coordinator.offerMetrics.repetitionsFound().increment();
         basis = overwrote ? Basis.MAJORITY : Basis.TOO_FEW;
         attempt.storeEarlierAttempt(record);
@@ -326,7 +339,11 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     }
 
     private boolean mayStoreAlone() {
-        return command.mode() == Mode.SLOPPY && !removes && command.pw() <= 1 && fanOut.othersReachable(1) > 0;
+        return mayBeSloppy() && fanOut.othersReachable(1) > 0;
+    }
+
+    private boolean mayBeSloppy() {
+        return command.mode() == Mode.SLOPPY && !removes && command.pw() <= 1;
     }
 
     /** After its window or its deadline, the client may have repeated the call. */

@@ -89,6 +89,14 @@ final class SetWrites implements WriteSemantics {
         return command.window() != null;
     }
 
+    /** An attempt between the found one and this one may wait in hints. Only a second copy could void it, and would undo a removal (rules.md O14). */
+    @Override
+    public boolean mayMissLaterCopy(WriteCommand command, VersionedObject found) {
+        long call = callOf(command);
+        int foundAttempt = RepetitionMarks.lastVoidTime(found.context(), call) < 0 ? 1 : 2;
+        return call != Sibling.NO_CALL && !onlyRemoves(command) && command.attempt() > foundAttempt + 1;
+    }
+
     @Override
     public void build(
             WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome) {

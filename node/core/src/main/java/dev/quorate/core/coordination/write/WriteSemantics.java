@@ -73,6 +73,11 @@ interface WriteSemantics {
         return false;
     }
 
+    /** Whether a sloppy repetition that has found this record cannot rule out a later copy of its call, which could undo the caller's next write. */
+    default boolean mayMissLaterCopy(WriteCommand command, VersionedObject found) {
+        return false;
+    }
+
     /** The context with which a repetition is answered if that record has an earlier attempt, whose dot is not known. */
     default CausalContext contextOfEarlierAttempt(WriteCommand command, VersionedObject stored, VersionRules versions) {
         return versions.readContext(stored);
