@@ -70,11 +70,9 @@ final class BadRequestIT {
     static void start() throws IOException {
         cluster = Cluster.start(
                 folder.resolve("one"),
-                ClusterPlan.plaintextAtLevelOne(3, 21)
-                        .inThisJvm()
-                        .withSettings("buckets:\n  - {name: carts, id: 7}\n"));
+                ClusterPlan.plaintext(3, 21).inThisJvm().withSettings("buckets:\n  - {name: carts, id: 7}\n"));
         other = Cluster.start(
-                folder.resolve("other"), ClusterPlan.plaintextAtLevelOne(1, 22).inThisJvm());
+                folder.resolve("other"), ClusterPlan.plaintext(1, 22).inThisJvm());
         client = cluster.client();
         bucket = client.bucket("default");
     }

@@ -45,8 +45,7 @@ final class NodeServicesIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = Cluster.start(
-                folder, ClusterPlan.plaintextAtLevelOne(3, 61).inThisJvm().withPeersProxied());
+        cluster = Cluster.start(folder, ClusterPlan.plaintext(3, 61).inThisJvm().withPeersProxied());
     }
 
     @AfterAll

@@ -73,7 +73,7 @@ final class PolyglotIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 71).inThisJvm());
+        cluster = Cluster.start(folder, ClusterPlan.plaintext(3, 71).inThisJvm());
         SecureNode node = SecureNode.start(folder.resolve("secure"));
         secure = node.cluster();
         credentials = Map.of("KVCTL_CA", node.ca().toString(), "KVCTL_TOKEN", node.token());

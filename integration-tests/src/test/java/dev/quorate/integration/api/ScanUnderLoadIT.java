@@ -74,7 +74,7 @@ final class ScanUnderLoadIT {
         List<Round> rounds = new ArrayList<>();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (Cluster cluster = ProductionNodes.start(
-                        folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSlots(1024));
+                        folder, ClusterPlan.plaintext(3, Trial.SEED).withSlots(1024));
                 QuorateClient loading = patientClient(cluster);
                 QuorateClient scanning = patientClient(cluster)) {
             List<String> keys = Filling.write(TEST, cluster, KEYS, VALUE);

@@ -61,9 +61,7 @@ final class StubConfigIT {
     @Test
     void withoutTls(@TempDir Path nodes) throws Exception {
         try (Cluster cluster = Cluster.start(
-                nodes,
-                ClusterPlan.plaintextAtLevelOne(3, 181).inThisJvmExcept(3).withPeersProxied())) {
-            cluster.upgrade();
+                nodes, ClusterPlan.plaintext(3, 181).inThisJvmExcept(3).withPeersProxied())) {
             clients.add(StubClient.python(cluster, work));
             clients.add(StubClient.node(cluster, work));
             clients.add(StubClient.go(cluster, work));

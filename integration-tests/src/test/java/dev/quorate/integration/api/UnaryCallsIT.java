@@ -76,7 +76,7 @@ final class UnaryCallsIT {
             String settings = "replication: {maxRecord: 64KiB}\nlimits: {unaryShortcut: " + shortcut + "}\n";
             clusters.add(Cluster.start(
                     folder.resolve("" + shortcut),
-                    ClusterPlan.plaintextAtLevelOne(1, 75)
+                    ClusterPlan.plaintext(1, 75)
                             .inThisJvm()
                             .withSettings(settings)
                             .withStorage(Path.of("data"), ROOMY_STORAGE)));

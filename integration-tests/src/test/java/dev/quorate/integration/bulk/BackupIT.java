@@ -134,15 +134,8 @@ final class BackupIT {
     }
 
     private Cluster start(String name, int nodes, long seed) throws IOException {
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(nodes, seed);
-        Cluster cluster = Cluster.start(folder.resolve(name), FULL ? plan : plan.inThisJvm());
-        try {
-            cluster.upgrade();
-            return cluster;
-        } catch (RuntimeException failed) {
-            cluster.close();
-            throw failed;
-        }
+        ClusterPlan plan = ClusterPlan.plaintext(nodes, seed);
+        return Cluster.start(folder.resolve(name), FULL ? plan : plan.inThisJvm());
     }
 
     private static Bucket<String> carts(QuorateClient client, String name) {

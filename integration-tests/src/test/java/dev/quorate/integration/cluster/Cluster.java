@@ -84,6 +84,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
+    /** The first start raises the level to the latest that the nodes' release has. */
     public void start() throws IOException {
         for (ClusterNode node : nodes) {
             node.start();
@@ -98,15 +99,23 @@ public final class Cluster implements AutoCloseable {
                     "--wait=" + Patience.LIMIT.toSeconds() + "s");
         }
         awaitAllHaveMet();
+        if (!founded && !plan.foundsThroughSeeds()) {
+            upgrade();
+        }
         if (!founded && operator != null) {
             admitOnlyTheUser();
         }
         founded = true;
     }
 
+    /** Starts all nodes and waits until they have met, but leaves the level and the users as they are. */
+    public void startWithoutUpgrade() throws IOException {
+        founded = true;
+        start();
+    }
+
     private void admitOnlyTheUser() {
         if (!plan.foundsThroughSeeds()) {
-            upgrade();
             Ended secured = StalledPeers.outlast(() -> kvctl("cluster", "secure"));
             assertThat(secured.exitCode()).as("%s", secured).isZero();
             administer("user", "rm", "anonymous");
@@ -221,7 +230,7 @@ public final class Cluster implements AutoCloseable {
         return links;
     }
 
-    /** The address at which a client that started at one node reaches another. */
+    /** The address at which a client beside one node reaches another. */
     String clientAddress(int seenBy, ClusterNode node) {
         return links.proxied(Links.Port.CLIENT, seenBy, node.number())
                 .map(port -> "127.0.0.1:" + port)

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * @param settings more lines of each node's file
  * @param storage more settings below {@code storage}
  * @param datacenters of each node, which then has a rack of its own; empty for no labels
- * @param proxied which connections pass a proxy: those of peers, and perhaps those of clients that started at another node
+ * @param proxied which connections pass a proxy: those of peers, and perhaps those of clients
  * @param isProcess by the number of a node; the other nodes run in this JVM
  */
 public record ClusterPlan(
@@ -40,8 +40,8 @@ public record ClusterPlan(
     public enum Shape {
         /** What {@code kvctl cluster init} gives users on servers: the latest level, only TLS, a token for programs, and several event loops. */
         PRODUCTION,
-        /** What founding files give until the cluster is upgraded: level 1, plaintext, no users, and one event loop. */
-        PLAINTEXT_AT_LEVEL_ONE
+        /** What founding files give: the latest level, plaintext, only the user {@code anonymous}, and one event loop. */
+        PLAINTEXT
     }
 
     /** The cluster that users run. */
@@ -49,9 +49,9 @@ public record ClusterPlan(
         return of(Shape.PRODUCTION, nodes, seed);
     }
 
-    /** For tests of founding files, of the steps from there to a later level or to TLS, and of clients without TLS. */
-    public static ClusterPlan plaintextAtLevelOne(int nodes, long seed) {
-        return of(Shape.PLAINTEXT_AT_LEVEL_ONE, nodes, seed);
+    /** For tests of founding files, of the steps from there to TLS, and of clients without TLS. */
+    public static ClusterPlan plaintext(int nodes, long seed) {
+        return of(Shape.PLAINTEXT, nodes, seed);
     }
 
     private static ClusterPlan of(Shape shape, int nodes, long seed) {
@@ -104,12 +104,8 @@ public record ClusterPlan(
         return withProxied(Set.of(Links.Port.PEER));
     }
 
-    /** If a node is cut off, so are the clients that started at it. */
-    public ClusterPlan withPeersAndClientsProxied() {
-        if (shape == Shape.PRODUCTION) {
-            throw new IllegalStateException("proxies for clients need plaintextAtLevelOne: once the ring has changed,"
-                    + " all nodes give clients the same addresses");
-        }
+    /** Clients reach the other nodes over the links of the last one, so they are cut off with it. Their seeds pass no proxy. */
+    public ClusterPlan withClientsBesideTheLastNode() {
         return withProxied(Set.of(Links.Port.PEER, Links.Port.CLIENT));
     }
 
@@ -242,7 +238,6 @@ public record ClusterPlan(
     }
 
     private String foundingFile(Cluster cluster, int self) {
-        boolean ringChanges = shape == Shape.PRODUCTION || !datacenters.isEmpty();
         StringBuilder yaml = new StringBuilder();
         yaml.append("cluster: {id: ").append(clusterId).append("}\n");
         yaml.append("node: n").append(self).append('\n');
@@ -250,13 +245,18 @@ public record ClusterPlan(
         yaml.append("slots: ").append(slots).append('\n');
         yaml.append("hashSeed: '").append(hashSeed).append("'\n");
         yaml.append("clusterKey: '").append(clusterKey).append("'\n");
+        if (proxied.contains(Links.Port.CLIENT)) {
+            yaml.append("listen: {client: '")
+                    .append(cluster.node(self).clientAddress())
+                    .append("'}\n");
+        }
         yaml.append("members:\n");
         for (ClusterNode node : cluster.nodes()) {
             yaml.append("  - {id: ").append(node.id());
-            yaml.append(", client: '").append(cluster.clientAddress(self, node));
+            yaml.append(", client: '").append(cluster.clientAddress(nodes, node));
             // With via, all files describe the same first ring, and no node avoids the proxy once the ring has changed.
-            boolean via = ringChanges && proxied.contains(Links.Port.PEER) && node.number() != self;
-            yaml.append("', peer: '").append(cluster.peerAddress(via ? node.number() : self, node));
+            boolean via = proxied.contains(Links.Port.PEER) && node.number() != self;
+            yaml.append("', peer: '").append(cluster.peerAddress(node.number(), node));
             yaml.append("', admin: '").append(node.adminAddress());
             yaml.append("', ").append(labels(node));
             if (via) {

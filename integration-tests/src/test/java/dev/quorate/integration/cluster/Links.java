@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links between the nodes of a cluster. If clients use proxies too, a client that started at one node reaches the others over the links of that
- * node: if the node is cut off, so is the client.
+ * The links between the nodes of a cluster. If clients use proxies too, they reach the other nodes over the links of one node: if that node is cut
+ * off, so are the clients.
  */
 public final class Links implements AutoCloseable {
     /** The port at the other end. */

@@ -11,7 +11,6 @@ public final class ProductionNodes {
 
     private ProductionNodes() {}
 
-    /** The cluster has the latest level. */
     public static Cluster start(Path folder, ClusterPlan plan) throws IOException {
         // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
         String options = Files.readAllLines(JVM_OPTIONS).stream()
@@ -21,7 +20,6 @@ public final class ProductionNodes {
         try {
             cluster.nodes().forEach(node -> node.launchedBy("env", options));
             cluster.start();
-            cluster.upgrade();
             return cluster;
         } catch (IOException | RuntimeException | AssertionError failed) {
             cluster.close();

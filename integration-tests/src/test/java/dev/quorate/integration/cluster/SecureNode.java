@@ -23,8 +23,7 @@ public record SecureNode(Cluster cluster, Path ca, String token) implements Auto
         Path key = Files.createDirectories(folder).resolve("ca.pem");
         DurableFiles.replace(key, authority.pem());
         Cluster cluster = Cluster.start(
-                folder, ClusterPlan.plaintextAtLevelOne(1, 72).inThisJvm().withSettings("tls: {ca: '" + key + "'}\n"));
-        cluster.upgrade();
+                folder, ClusterPlan.plaintext(1, 72).inThisJvm().withSettings("tls: {ca: '" + key + "'}\n"));
         String token = administer("user add shop --write default", cluster, folder)
                 .out()
                 .strip();

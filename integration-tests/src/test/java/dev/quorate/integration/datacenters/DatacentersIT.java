@@ -68,7 +68,7 @@ final class DatacentersIT {
     void threeDatacentersSurviveTheLossOfOneAndReadNearCopies() throws Exception {
         Cluster cluster = Cluster.prepare(
                 folder,
-                ClusterPlan.plaintextAtLevelOne(9, Trial.SEED)
+                ClusterPlan.plaintext(9, Trial.SEED)
                         .withSlots(16)
                         .inDatacenters(3, "east", "west", "north")
                         .withPeersProxied()
@@ -119,12 +119,12 @@ final class DatacentersIT {
     }
 
     @Test
-    void aClusterOfTheFormerReleaseKeepsItsKeysBeforeAndAfterTheNextPlan() throws Exception {
-        String former = FormerRelease.OLDEST.classPath();
+    void aClusterThatNeverChangedItsRingKeepsItsKeysInAMigrationAndAfterTheNextPlan() throws Exception {
+        String former = FormerRelease.PREVIOUS.classPath();
         try (Cluster cluster = Cluster.prepare(
-                folder, ClusterPlan.plaintextAtLevelOne(4, 1).withSlots(16).inDatacenters(3, "east", "west"))) {
+                folder, ClusterPlan.plaintext(4, 1).withSlots(16).inDatacenters(3, "east", "west"))) {
             cluster.nodes().forEach(node -> node.install(former));
-            cluster.start();
+            cluster.startWithoutUpgrade();
             List<String> keys =
                     IntStream.range(0, 200).mapToObj(key -> "k" + key).toList();
             try (QuorateClient client = cluster.client()) {
@@ -149,21 +149,19 @@ final class DatacentersIT {
     void aLocalQuorumOfThreeAndThreeCountsOnlyItsDatacenter() throws Exception {
         try (Cluster cluster = Cluster.start(
                 folder,
-                ClusterPlan.plaintextAtLevelOne(6, 2)
+                ClusterPlan.plaintext(6, 2)
                         .withReplicas(6)
                         .inDatacenters(3, "east", "west")
                         .withPeersProxied()
                         .withSettings(DISTANT + "buckets: [{name: default, id: 1, n: 6, r: 4, w: 4}]\n"))) {
-            cluster.upgrade();
             cluster.links().distance(ROUND_TRIP, cluster.plan().datacenters());
             compareLevels(cluster, "3+3");
         }
     }
 
-    /** Upgrades, plans and commits: only then has every slot an owner in each datacenter. */
+    /** Plans and commits: only then has every slot an owner in each datacenter. */
     private static void spread(Cluster cluster) {
         long all = cluster.plan().datacenters().stream().distinct().count();
-        cluster.upgrade();
         assertThat(datacentersOfRows(cluster)).anyMatch(count -> count < all);
         Changes changes = new Changes("datacenters", cluster);
         GetPlanResponse plan = changes.plan(List.of());

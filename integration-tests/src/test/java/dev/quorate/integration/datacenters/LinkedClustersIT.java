@@ -14,7 +14,6 @@ import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Complaints;
-import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
@@ -231,25 +230,10 @@ final class LinkedClustersIT {
     }
 
     @Test
-    void anUpgradedClusterFillsAnEmptyOneOfAnotherShape() throws Exception {
-        String former = FormerRelease.OLDEST.classPath();
-        east = sites.foundAsProcesses("east", NODES);
-        east.cluster().nodes().forEach(node -> node.install(former));
-        east.cluster().start();
+    void aClusterFillsAnEmptyOneOfAnotherShape() throws Exception {
+        east = sites.found("east", NODES).start();
         List<String> keys = Filling.write(TEST, east.cluster(), FULL ? 1_000_000 : 5_000, VALUE);
-        assertThat(east.clusterStatus()).contains("level 1").doesNotContain("upgrade");
         assertThat(east.succeeds("link", "status")).contains("no links");
-        east.succeeds("repair", "status");
-        Complaints.assertComplains(east.kvctl("cluster", "upgrade", "--yes"), 6, "runs an earlier release");
-        for (ClusterNode node : east.cluster().nodes()) {
-            if (FULL) {
-                east.cluster().restartAsProcess(node);
-            } else {
-                east.cluster().restartInThisJvm(node);
-            }
-        }
-        assertThat(east.clusterStatus()).contains("level 1", "kvctl cluster upgrade");
-        east.succeeds("cluster", "upgrade", "--yes");
         west = sites.foundLike(east, "west", FULL ? 3 : 2, "--replicas=2", "--slots=256")
                 .start();
 

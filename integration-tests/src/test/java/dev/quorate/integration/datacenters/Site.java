@@ -39,11 +39,6 @@ record Site(String name, Cluster cluster) {
         return ended.said();
     }
 
-    String clusterStatus() {
-        return PassingFailures.statusOfAllNodes(() -> kvctl("cluster", "status"))
-                .said();
-    }
-
     /** A node opens a link again after one late answer, so this waits until the links are connected. */
     String linkStatus() {
         return PassingFailures.statusOfAllNodes(() -> kvctl("link", "status")).said();
@@ -59,10 +54,8 @@ record Site(String name, Cluster cluster) {
         return this;
     }
 
-    /** Starts the nodes, and raises the level. */
     Site start() throws IOException {
         cluster.start();
-        succeeds("cluster", "upgrade", "--yes");
         return this;
     }
 

@@ -41,20 +41,11 @@ final class Sites implements AutoCloseable {
 
     /** Writes the files of a first cluster; starts no node. */
     Site found(String name, int nodes) throws IOException {
-        return found(name, nodes, processes);
-    }
-
-    /** The same for nodes that have to be processes. */
-    Site foundAsProcesses(String name, int nodes) throws IOException {
-        return found(name, nodes, true);
-    }
-
-    private Site found(String name, int nodes, boolean asProcesses) throws IOException {
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(nodes, Trial.SEED)
+        ClusterPlan plan = ClusterPlan.plaintext(nodes, Trial.SEED)
                 .withStorage(
                         Path.of("data"),
                         "{dir: %s, logSegment: 16MiB, logQueue: 4MiB, " + String.join(", ", STORAGE) + "}");
-        Site site = new Site(name, Cluster.prepare(folder.resolve(name), asProcesses ? plan : plan.inThisJvm()));
+        Site site = new Site(name, Cluster.prepare(folder.resolve(name), processes ? plan : plan.inThisJvm()));
         sites.add(site);
         return site;
     }

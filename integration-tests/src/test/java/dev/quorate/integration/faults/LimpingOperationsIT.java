@@ -102,7 +102,7 @@ final class LimpingOperationsIT {
     @Test
     void aPlainClientWithoutAnotherNodeLosesNoCall() throws Exception {
         try (Cluster cluster =
-                Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 492).inThisJvmExcept(1))) {
+                Cluster.start(folder, ClusterPlan.plaintext(3, 492).inThisJvmExcept(1))) {
             ClusterNode stalled = cluster.node(1);
             ManagedChannel channel = connect(stalled.clientPort());
             stall(cluster, stalled);
@@ -126,9 +126,7 @@ final class LimpingOperationsIT {
     void theHaproxyOfTheManualMovesAPlainClientToAnotherNode() throws Exception {
         try (Cluster cluster = Cluster.start(
                         folder,
-                        ClusterPlan.plaintextAtLevelOne(3, 493)
-                                .withSettings(MONITORED)
-                                .inThisJvmExcept(1));
+                        ClusterPlan.plaintext(3, 493).withSettings(MONITORED).inThisJvmExcept(1));
                 Haproxy haproxy = Haproxy.before(cluster, folder)) {
             ClusterNode stalled = cluster.node(1);
             ManagedChannel channel = await("a connection that leads to n1")

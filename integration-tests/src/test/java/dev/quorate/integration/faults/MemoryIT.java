@@ -70,7 +70,7 @@ final class MemoryIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 31));
+        cluster = Cluster.start(folder, ClusterPlan.plaintext(3, 31));
         ManagedChannel channel = connect(1);
         try {
             KvServiceGrpc.KvServiceBlockingStub kv = KvServiceGrpc.newBlockingStub(channel);

@@ -51,14 +51,14 @@ final class SplitIT {
         }
     }
 
-    /** Each side gives its clients the addresses of its own proxies, which is possible only until the first change of the ring. */
+    /** The clients reach only the smaller side, although the ring names all five nodes. */
     @Test
     void clientsThatAreCutOffWithTheirSideContinueThere() throws Exception {
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(5, Trial.SEED)
-                .withPeersAndClientsProxied()
+        ClusterPlan plan = ClusterPlan.plaintext(5, Trial.SEED)
+                .withClientsBesideTheLastNode()
                 .withSettings(SLOPPY + Trial.PROMPT_HINTS)
                 .inThisJvm();
-        try (Trial trial = Trial.start("SplitIT", Cluster.prepare(folder, plan), CLIENTS, List.of(THREE, TWO))) {
+        try (Trial trial = Trial.start("SplitIT", Cluster.prepare(folder, plan), CLIENTS, List.of(TWO))) {
             cutAndHeal(trial);
         }
     }

@@ -24,8 +24,8 @@ final class WipedVoterIT {
     /** With a founding file, because a node with seeds is not admitted while another owner is down. */
     @Test
     void anEmptyVoterShowsThatItAbstainsUntilBothOthersAnswer() throws Exception {
-        try (Cluster cluster = Cluster.start(
-                folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).inThisJvm())) {
+        try (Cluster cluster =
+                Cluster.start(folder, ClusterPlan.plaintext(3, Trial.SEED).inThisJvm())) {
             cluster.nodes().forEach(WipedVoterIT::awaitVoting);
             ClusterNode empty = cluster.node(1);
             cluster.node(3).stop();

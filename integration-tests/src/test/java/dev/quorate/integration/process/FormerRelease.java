@@ -19,22 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The releases from which clusters are upgraded. The file {@code integration-tests/upgrade-from} has their commits, one a line and in this order. The node of each is
- * built once from the repository's history, into {@code target/former-release} or {@code -Dformer.cache=FOLDER}.
+ * The release from which clusters are upgraded. The file {@code integration-tests/upgrade-from} has its commit. Its node is built once from the
+ * repository's history, into {@code target/former-release} or {@code -Dformer.cache=FOLDER}.
  */
 public enum FormerRelease {
-    /** It has no levels, no TLS and one event loop. */
-    OLDEST,
-    /** Version 0.0.2, which has no bucket types and no sorted runs. */
-    WITHOUT_TYPES,
-    /** Version 1.0.0, which has no separators. Its nodes answer no pings and announce no shares. */
-    WITHOUT_SHARES,
-    /** Version 1.1.0. Its nodes tell no time, and ignore the windows of attempts. */
-    WITHOUT_WINDOWS,
-    /** Version 1.2.0, which has level 9. Its nodes rescue no writes. */
-    WITHOUT_RESCUES,
-    /** Version 1.3.0, which has level 10. */
-    WITHOUT_TRANSACTIONS,
     /** The release before this one: version 1.4.0, which has level 11. */
     PREVIOUS;
 
@@ -93,9 +81,8 @@ public enum FormerRelease {
                         .allMatch(entry -> new File(entry).exists());
     }
 
-    private String commit() throws IOException {
-        return Files.readAllLines(REPOSITORY.resolve("integration-tests/upgrade-from"))
-                .get(ordinal())
+    public String commit() throws IOException {
+        return Files.readString(REPOSITORY.resolve("integration-tests/upgrade-from"))
                 .strip();
     }
 

@@ -46,15 +46,12 @@ final class LoopsIT {
     /** One node, so that no replica can make up for a loss. */
     @Test
     void nothingIsLostWhenItIsKilledUnderLoadAndStartsWithOtherLoops() throws Exception {
-        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(1, Trial.SEED))) {
+        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintext(1, Trial.SEED))) {
             ClusterNode node = cluster.node(1);
             SteadyWriter writer = new SteadyWriter(cluster);
             for (int loops : List.of(4, 1, 3, 2)) {
                 start(cluster, loops);
                 assertThat(node.metric("loops")).isEqualTo(loops);
-                if (loops == 4) {
-                    cluster.upgrade();
-                }
                 writer.checkAll();
                 if (loops != 2) {
                     writer.writeUntilKilled(node);
@@ -113,9 +110,7 @@ final class LoopsIT {
     void theSdkReachesTheLoopOfEachKey() throws Exception {
         try (Cluster cluster = Cluster.start(
                 folder,
-                ClusterPlan.plaintextAtLevelOne(1, Trial.SEED)
-                        .withSettings("loops: 4\n")
-                        .inThisJvm())) {
+                ClusterPlan.plaintext(1, Trial.SEED).withSettings("loops: 4\n").inThisJvm())) {
             ClusterNode node = cluster.node(1);
             try (QuorateClient client = cluster.client()) {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
@@ -140,10 +135,10 @@ final class LoopsIT {
     }
 
     @Test
-    void theFormerReleaseOpensTheDataOnlyAfterAnOrderlyStop() throws Exception {
-        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(1, Trial.SEED))) {
+    void thePreviousReleaseOpensTheDataAfterAKillAndWithOtherLoops() throws Exception {
+        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintext(1, Trial.SEED))) {
             ClusterNode node = cluster.node(1);
-            String former = FormerRelease.OLDEST.classPath();
+            String former = FormerRelease.PREVIOUS.classPath();
             node.install(former);
             cluster.start();
             node.launchedBy("env", "QUORATE_LOOPS=4");
@@ -155,13 +150,7 @@ final class LoopsIT {
 
             node.kill();
             node.install(former);
-            node.start();
-            assertThat(node.awaitEnd()).isNotZero();
-            assertThat(node.logText()).contains("storage format 1001");
-
-            node.install(Programs.THIS_RELEASE);
             start(cluster, 3);
-            cluster.restartWith(node, former);
             try (QuorateClient client = cluster.client()) {
                 Bucket<String> bucket = client.bucket("default", Codec.utf8());
                 assertThat(VALUES)

@@ -45,9 +45,7 @@ final class RedirectsIT {
     void onlyLastingStreamsThatIgnoreSharesAreSentAway() throws Exception {
         try (Cluster cluster = Cluster.start(
                 folder,
-                ClusterPlan.plaintextAtLevelOne(3, Trial.SEED)
-                        .withSettings(PATIENT)
-                        .inThisJvmExcept(2))) {
+                ClusterPlan.plaintext(3, Trial.SEED).withSettings(PATIENT).inThisJvmExcept(2))) {
             ClusterNode stalled = cluster.node(2);
             ManagedChannel channel = Grpc.newChannelBuilder(
                             stalled.clientAddress(), InsecureChannelCredentials.create())

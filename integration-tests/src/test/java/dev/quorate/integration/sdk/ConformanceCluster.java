@@ -91,11 +91,8 @@ final class ConformanceCluster implements AutoCloseable {
         startNodes();
     }
 
-    /** With labels, the nodes keep to their proxies after the ring has changed. */
     private static ClusterPlan plan() {
-        return ClusterPlan.plaintextAtLevelOne(4, 73)
-                .inDatacenters(4, "dc1")
-                .withSettings("joinToken: " + JOIN_TOKEN + "\n");
+        return ClusterPlan.plaintext(4, 73).inDatacenters(4, "dc1").withSettings("joinToken: " + JOIN_TOKEN + "\n");
     }
 
     private void addGroups() {
@@ -117,7 +114,6 @@ final class ConformanceCluster implements AutoCloseable {
 
     private void startNodes() throws IOException {
         cluster.start();
-        cluster.upgrade();
         placeholders.put("%NODE", cluster.node(1).clientAddress());
         // Situations read their own writes, which a sloppy write on a busy machine does not guarantee. The carts keep
         // the default.

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The SDKs of former releases work with today's nodes, and the programs that were written for them with today's SDKs. */
+/** The SDKs of the previous release work with today's nodes, and the programs that were written for them with today's SDKs. */
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -46,52 +46,23 @@ final class FormerSdksIT {
     }
 
     @TestFactory
-    Stream<DynamicTest> theSdksWithoutTypesAndTheirProgramsStillWork() throws Exception {
-        FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_TYPES, folder.resolve("without-types"));
-        SdkDrivers drivers =
-                new SdkDrivers().add(", former SDK", former::sdk).add(SdkDrivers.FORMER_PROGRAM, former::program);
-        return SituationTests.of(former.situations().stream(), drivers, nodes);
-    }
-
-    @TestFactory
-    Stream<DynamicTest> theSdksWithoutSharesWorkWithTheseNodes() throws Exception {
-        FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_SHARES, folder.resolve("without-shares"));
-        Situation groups = Situation.of(
-                "Groups: an earlier SDK reads and writes keys, and gets no scan that it would resume at the wrong place",
-                "use {bucket: messages}",
-                "put {value: v}",
-                "get -> {value: v}",
-                "scan {prefix: '$'} -> {error: WRONG_BUCKET_TYPE}");
-        Stream<Situation> situations = former.situations().stream().filter(Situation::isQuickAndDirect);
-        return SituationTests.of(Stream.concat(situations, Stream.of(groups)), former.allSdks(), nodes);
-    }
-
-    @TestFactory
-    Stream<DynamicTest> theSdksWithoutWindowsWorkWithTheseNodes() throws Exception {
-        return quickSituationsOf(FormerSdks.unpack(FormerRelease.WITHOUT_WINDOWS, folder.resolve("without-windows")));
-    }
-
-    @TestFactory
-    Stream<DynamicTest> theSdksOfTheReleaseWithoutRescuesWorkWithTheseNodes() throws Exception {
-        return quickSituationsOf(FormerSdks.unpack(FormerRelease.WITHOUT_RESCUES, folder.resolve("without-rescues")));
-    }
-
-    @TestFactory
-    Stream<DynamicTest> theSdksWithoutTransactionsWorkWithTheseNodes() throws Exception {
-        return quickSituationsOf(
-                FormerSdks.unpack(FormerRelease.WITHOUT_TRANSACTIONS, folder.resolve("without-transactions")));
-    }
-
-    @TestFactory
     Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
-        return quickSituationsOf(FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous")));
+        FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous"));
+        Stream<Situation> situations = former.situations().stream().filter(Situation::meetsThePreviousRelease);
+        return SituationTests.of(situations, former.allSdks(), nodes);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> thePreviousProgramsWorkWithTheseSdks() throws Exception {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("programs"));
+        SdkDrivers drivers = new SdkDrivers().add(SdkDrivers.FORMER_PROGRAM, former::program);
+        return SituationTests.of(former.situations().stream().filter(Situation::isQuickAndDirect), drivers, nodes);
     }
 
     /** Each SDK adds to a key that transactions change all the time, together with its twin. */
     @Test
-    void theSdksWithoutTransactionsWorkBesideThem() throws Throwable {
-        FormerSdks former =
-                FormerSdks.unpack(FormerRelease.WITHOUT_TRANSACTIONS, folder.resolve("beside-transactions"));
+    void thePreviousSdksWorkBesideTransactions() throws Throwable {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("beside-transactions"));
         SdkDrivers drivers = former.allSdks();
         Situation adding = Situation.of(
                 "Increments of a key that transactions lock",
@@ -122,10 +93,5 @@ final class FormerSdksIT {
             assertThat(numbers.get("shared").value())
                     .isEqualTo(1000 * transactions + 20L * running.byName().size());
         }
-    }
-
-    private Stream<DynamicTest> quickSituationsOf(FormerSdks former) throws Exception {
-        Stream<Situation> situations = former.situations().stream().filter(Situation::meetsThePreviousRelease);
-        return SituationTests.of(situations, former.allSdks(), nodes);
     }
 }

@@ -4,8 +4,6 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import dev.quorate.cli.terminal.ShellWord;
-import dev.quorate.integration.process.Programs;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
@@ -34,11 +32,6 @@ import dev.quorate.sdk.WatchEntry;
 import dev.quorate.sdk.WatchOptions;
 import dev.quorate.sdk.WatchPage;
 import dev.quorate.sdk.WriteOptions;
-import java.io.BufferedReader;
-import java.io.File;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -209,24 +202,6 @@ final class JavaDriver implements SdkDriver {
 
         Versioned<String> seen() {
             return Versioned.of(text("value"), Context.of(HEX.parseHex(text("context"))));
-        }
-    }
-
-    /** Starts a driver in a process of its own, where these classes take the place of the SDK's. */
-    static DriverProcess inProcessWith(Path classes) throws IOException {
-        String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
-        List<String> command = Programs.server(classPath, JavaDriver.class.getName(), List.of());
-        return new DriverProcess(command.stream().map(ShellWord::of).collect(Collectors.joining(" ")), classes);
-    }
-
-    /** Serves steps in a process of its own, for {@link #inProcessWith}. Logs go to standard error. */
-    public static void main(String[] arguments) {
-        PrintStream results = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-        System.setOut(System.err);
-        try (JavaDriver driver = new JavaDriver()) {
-            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-                    .lines()
-                    .forEach(line -> results.println(driver.perform(GSON.fromJson(line, JsonObject.class))));
         }
     }
 

@@ -95,11 +95,10 @@ final class RepeatedCallsIT {
         folder = temporary;
         cluster = Cluster.start(
                 folder.resolve("nodes"),
-                ClusterPlan.plaintextAtLevelOne(3, Trial.SEED)
+                ClusterPlan.plaintext(3, Trial.SEED)
                         .withSettings(Trial.PROMPT_HINTS)
                         .inThisJvmExcept(1));
         doomed = cluster.node(1);
-        cluster.upgrade();
         for (String type : List.of("latest", "set")) {
             ConformanceCluster.administer(cluster, "bucket create " + type + " --type " + type);
             cluster.nodes()

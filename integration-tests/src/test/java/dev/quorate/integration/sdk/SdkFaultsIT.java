@@ -3,7 +3,6 @@ package dev.quorate.integration.sdk;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
-import dev.quorate.integration.process.FormerRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,30 +59,13 @@ final class SdkFaultsIT {
         nodes.close();
     }
 
-    /** These SDKs follow no shares, so a node that limps sends them away. Their leases need not survive that. */
     @Order(1)
-    @TestFactory
-    Stream<DynamicTest> theSdksWithoutSharesOutlastSlowAndStalledDisks() throws Exception {
-        FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_SHARES, folder.resolve("former"));
-        Stream<Situation> diskFaults = Situation.all().stream()
-                .filter(situation -> situation.has("disk"))
-                .map(situation ->
-                        situation.with(lines -> lines.filter(line -> line.disturbsANode() || isOfAllCalls(line))));
-        return SituationTests.of(diskFaults, former.allSdks(), nodes);
-    }
-
-    private static boolean isOfAllCalls(Situation.Line line) {
-        return line.op().equals("calls")
-                || line.op().equals("putMany") && !line.fields().has("watched");
-    }
-
-    @Order(2)
     @TestFactory
     Stream<DynamicTest> everySdkConforms() throws IOException {
         return SituationTests.of(Situation.all().stream().filter(Situation::disturbsNodes), today, nodes);
     }
 
-    @Order(3)
+    @Order(2)
     @Test
     void programsInAllLanguagesChangeTheSameCartsWhileNodesAreKilled() throws Exception {
         System.out.println("SdkFaultsIT: seed " + Trial.SEED + "; repeat it with -Dseed=" + Trial.SEED);

@@ -50,9 +50,8 @@ abstract class SdkPackageChecks {
     void start(@TempDir Path temporary) throws IOException {
         assumeTrue(Sdk.isChosen(sdk.name()));
         work = temporary;
-        cluster = Cluster.start(
-                work.resolve("node"), ClusterPlan.plaintextAtLevelOne(1, 73).inThisJvm());
-        cluster.upgrade();
+        cluster =
+                Cluster.start(work.resolve("node"), ClusterPlan.plaintext(1, 73).inThisJvm());
         for (String bucket : List.of(
                 "carts --type set --changes 1h",
                 "views --type counter",

@@ -50,7 +50,7 @@ final class SdkReadsIT {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        cluster = ProductionNodes.start(folder, ClusterPlan.plaintextAtLevelOne(1, 74));
+        cluster = ProductionNodes.start(folder, ClusterPlan.plaintext(1, 74));
         try (QuorateClient client = cluster.client()) {
             var values = IntStream.range(0, KEYS)
                     .boxed()

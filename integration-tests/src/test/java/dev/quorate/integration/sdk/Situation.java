@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -153,10 +152,6 @@ record Situation(String name, List<Line> lines) {
 
     static Situation of(String name, String... steps) {
         return new Situation(name, Stream.of(steps).map(Line::new).toList());
-    }
-
-    Situation with(UnaryOperator<Stream<Line>> change) {
-        return new Situation(name, change.apply(lines.stream()).toList());
     }
 
     static List<Situation> all() throws IOException {

@@ -27,7 +27,7 @@ final class StrangersIT {
 
     @Test
     void aNodeOfAnotherClusterIsRefused() throws Exception {
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(3, 41).inThisJvm();
+        ClusterPlan plan = ClusterPlan.plaintext(3, 41).inThisJvm();
         try (Cluster cluster = Cluster.prepare(folder, plan)) {
             String otherId = new UUID(41, 41).toString();
             cluster.configure(3, plan.withClusterId(otherId));

@@ -45,9 +45,7 @@ final class UsersIT {
     void anOpenClusterIsClosedAndATokenChangesUnderLoad(@TempDir Path folder) throws Exception {
         try (Cluster started = Cluster.start(
                 folder,
-                ClusterPlan.plaintextAtLevelOne(3, Trial.SEED)
-                        .inThisJvmExcept(1)
-                        .withSettings("logging: {level: warn}\n"))) {
+                ClusterPlan.plaintext(3, Trial.SEED).inThisJvmExcept(1).withSettings("logging: {level: warn}\n"))) {
             cluster = started;
             close();
             String shop = succeeds("user add shop --write default/eu- --read prices")
@@ -67,11 +65,6 @@ final class UsersIT {
     }
 
     private void close() {
-        assertThat(fails(1, admin, "user ls")).contains("needs cluster level 4", "kvctl cluster upgrade");
-        assertThat(succeeds("cluster upgrade --yes").err()).contains("disks, users, security", "kvctl user");
-        sparingly("all nodes have the level")
-                .until(() ->
-                        cluster.nodes().stream().allMatch(node -> node.cluster().getLevel() >= 4));
         assertThat(succeeds("user ls").out()).containsPattern("anonymous +admin +-");
         assertThat(fails(6, admin, "user rm anonymous")).contains("kvctl user add NAME --admin");
 

@@ -51,7 +51,7 @@ final class BadDirectoryIT {
     @BeforeEach
     void startWithData() throws IOException {
         // No flush during the test, so that a crashed node has to recover from its log.
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(1, 31).inThisJvm();
+        ClusterPlan plan = ClusterPlan.plaintext(1, 31).inThisJvm();
         cluster = Cluster.start(
                 folder,
                 plan.withStorage(

@@ -60,7 +60,7 @@ final class CollectionSoakIT {
 
     @Test
     void oneNodeCollectsUnderSteadyDeletes() throws Exception {
-        try (Cluster cluster = ProductionNodes.start(folder, ClusterPlan.plaintextAtLevelOne(1, Trial.SEED))) {
+        try (Cluster cluster = ProductionNodes.start(folder, ClusterPlan.plaintext(1, Trial.SEED))) {
             deleteSteadily(cluster, 2500, minute -> {});
         }
     }
@@ -68,7 +68,7 @@ final class CollectionSoakIT {
     /** A join or a leave voids the collection that is under way, so tombstones may wait for one more. */
     @Test
     void nothingIsRefusedAndCollectionGoesOnWhileSlotsMove() throws Exception {
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(3, Trial.SEED)
+        ClusterPlan plan = ClusterPlan.plaintext(3, Trial.SEED)
                 .withSettings("joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n");
         try (Cluster cluster = ProductionNodes.start(folder, plan)) {
             deleteSteadily(
@@ -143,8 +143,7 @@ final class CollectionSoakIT {
 
     @Test
     void tombstonesWaitForANodeThatIsAwayAndGoAfterItsReturn() throws Exception {
-        try (Cluster cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED))) {
-            cluster.upgrade();
+        try (Cluster cluster = Cluster.start(folder, ClusterPlan.plaintext(3, Trial.SEED))) {
             List<String> keys = Filling.write(TEST, cluster, 5_000, "v".repeat(100));
             ClusterNode away = cluster.node(3);
             away.kill();

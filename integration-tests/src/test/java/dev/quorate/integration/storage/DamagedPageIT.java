@@ -4,22 +4,16 @@ import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs.Ended;
-import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
-import dev.quorate.server.system.DamageAdvice;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -195,47 +189,6 @@ class DamagedPageIT {
         assertThat(get.said()).contains("damaged record", "kvctl repair status");
     }
 
-    /** Below the level of runs the records are in LMDB's main file, which a node cannot repair. */
-    @Test
-    @EnabledOnOs(OS.LINUX)
-    void aNodeWithoutRunsEndsWithAdvice() throws Exception {
-        try (Cluster plaintext =
-                Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(1, 62).inThisJvm())) {
-            ClusterNode node = plaintext.node(1);
-            assertThat(inPlaintext(node, FILL).exitCode()).isZero();
-            assertThat(node.stop()).isZero();
-            node.moveIntoAProcess();
-            RecordFiles.zeroPagesWith(data(node), LOST);
-
-            // A search gets an error code.
-            assertEndsWithAdvice(
-                    node,
-                    () -> assertThat(inPlaintext(node, "--timeout 3s get unlucky")
-                                    .exitCode())
-                            .as("neither found nor absent")
-                            .isNotIn(0, 4));
-            // The cursor of the conversion fails an assertion in native code.
-            assertEndsWithAdvice(
-                    node,
-                    () -> Changes.ask(node, stub -> stub.upgradeCluster(UpgradeClusterRequest.getDefaultInstance())));
-        }
-    }
-
-    private static void assertEndsWithAdvice(ClusterNode node, Runnable request) throws Exception {
-        int logged = node.logText().length();
-        node.start();
-        sparingly("the node ends").ignoreException(StatusRuntimeException.class).until(() -> {
-            if (node.alive() && node.logText().substring(logged).contains(" ready client=")) {
-                request.run();
-            }
-            return !node.alive();
-        });
-        assertThat(node.awaitEnd()).as(node::logTail).isOne();
-        assertThat(node.logText().substring(logged))
-                .contains("data.mdb is damaged", DamageAdvice.START_EMPTY)
-                .doesNotContain("\tat ");
-    }
-
     private void restart(ClusterNode node) throws IOException {
         node.start();
         cluster.awaitReady();
@@ -254,10 +207,5 @@ class DamagedPageIT {
         return cluster.operator()
                 .succeeds(node.clientAddress(), words.split(" "))
                 .said();
-    }
-
-    private Ended inPlaintext(ClusterNode node, String words) {
-        return InProcessKvctl.run(
-                folder, Map.of("KVCTL_ENDPOINTS", node.clientAddress(), "KVCTL_TIMEOUT", "30s"), words.split(" "));
     }
 }

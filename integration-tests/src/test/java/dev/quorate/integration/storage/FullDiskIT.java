@@ -40,12 +40,10 @@ final class FullDiskIT {
     @TempDir
     private Path folder;
 
-    /** The records are in runs at the latest level, and in one B-tree at level 1. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aNodeWithAFullDiskRefusesOnlyPutsUntilThereIsRoom(boolean latestLevel) throws Exception {
+    @Test
+    void aNodeWithAFullDiskRefusesOnlyPutsUntilThereIsRoom() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"))) {
-            fillUpAndMakeRoom(disk, latestLevel ? ClusterPlan.of(1, 51) : ClusterPlan.plaintextAtLevelOne(1, 51));
+            fillUpAndMakeRoom(disk, ClusterPlan.of(1, 51));
         }
     }
 
@@ -194,9 +192,7 @@ final class FullDiskIT {
                             QuorateException refusal = complaint(() -> bucket.put("new", "v"));
                             return refusal.reason() == Reason.STORAGE_FULL && !refusal.outcomeUnknown();
                         });
-                if (plan.shape() == ClusterPlan.Shape.PRODUCTION) {
-                    assertComplains(cluster.kvctl("put", "new", "v"), 5, "[STORAGE_FULL]", "free or add disk space");
-                }
+                assertComplains(cluster.kvctl("put", "new", "v"), 5, "[STORAGE_FULL]", "free or add disk space");
                 assertThat(bucket.get("kept").value()).isEqualTo("before");
                 bucket.delete("deleted");
                 assertThat(bucket.get("deleted").isPresent()).isFalse();

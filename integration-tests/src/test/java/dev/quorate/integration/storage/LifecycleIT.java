@@ -63,9 +63,8 @@ final class LifecycleIT {
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
-        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSettings("joinToken: " + TOKEN + "\n");
+        ClusterPlan plan = ClusterPlan.plaintext(3, Trial.SEED).withSettings("joinToken: " + TOKEN + "\n");
         cluster = Cluster.start(folder, FULL ? plan : plan.inThisJvm());
-        cluster.upgrade();
         client = cluster.client();
     }
 
@@ -77,7 +76,7 @@ final class LifecycleIT {
 
     /** One test, since a cluster takes longer to start than these steps do. */
     @Test
-    void theFeaturesOfLevel3Work() throws Exception {
+    void bucketsExpiryConditionsAndScansWork() throws Exception {
         aBucketCreatedUnderLoadIsUsableEverywhere();
         aValueExpiresAndATouchedOneLivesOn();
         atMostOneWriterIsAlone();

@@ -38,7 +38,7 @@ final class ReadOnlyProgramIT {
         // The data has its own mount, which the bind mount of /tmp does not change.
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"))) {
             Path data = disk.folder().resolve("data");
-            ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(1, 54);
+            ClusterPlan plan = ClusterPlan.plaintext(1, 54);
             try (Cluster cluster = Cluster.prepare(
                     folder, plan.withStorage(data, plan.storage().settings()))) {
                 cluster.node(1)

@@ -42,16 +42,8 @@ final class RecordFiles {
 
     /** Fails unless a run has the value. */
     static void zeroPagesOfRunsWith(Path data, String value) throws IOException {
-        zeroPagesWith(runs(data), value);
-    }
-
-    static void zeroPagesWith(Path data, String value) throws IOException {
-        zeroPagesWith(of(data), value);
-    }
-
-    private static void zeroPagesWith(List<Path> files, String value) throws IOException {
         int zeroed = 0;
-        for (Path file : files) {
+        for (Path file : runs(data)) {
             try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
                 byte[] page = new byte[PAGE_BYTES];
                 while (content.read(page) == PAGE_BYTES) {

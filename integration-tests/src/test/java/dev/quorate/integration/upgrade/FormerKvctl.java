@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.cli.Kvctl;
 import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.integration.process.Programs;
-import dev.quorate.integration.process.ThisRelease;
 import dev.quorate.integration.sdk.ToolCache;
 import dev.quorate.server.app.Kvnode;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -28,10 +26,7 @@ final class FormerKvctl {
                         Stream.of(Programs.THIS_RELEASE.split(File.pathSeparator))
                                 .filter(entry -> new File(entry).getName().matches("(?!quorate-).*\\.jar")))
                 .collect(Collectors.joining(File.pathSeparator));
-        List<String> versions = List.of(
-                release.name(),
-                Files.readString(ThisRelease.CHECKOUT.resolve("integration-tests/upgrade-from")),
-                Runtime.version().toString());
+        List<String> versions = List.of(release.commit(), Runtime.version().toString());
         Path classes = ToolCache.folderOf("previous-kvctl", versions, empty -> compile(release, empty, libraries));
         // With the node's options, and so with its class archive.
         return Programs.kvnodeOf(libraries + File.pathSeparator + classes).stream()

@@ -36,8 +36,7 @@ final class PlantedRefusalsIT {
     private static Throwable failureWith(String mistake, Path folder) {
         Throwable failure = Planted.with(
                 mistake,
-                () -> catchThrowable(
-                        () -> new RollingUpgradeIT(folder).aClusterOfTheReleaseWithoutSharesGoesForwardAndBack()));
+                () -> catchThrowable(() -> new RollingUpgradeIT(folder).nodesGoForwardAndBackUntilTheLevelIsRaised()));
         if (failure instanceof TestAbortedException noHistory) {
             throw noHistory;
         }

@@ -280,8 +280,8 @@ final class StorageFormatIT {
 
     /** Starts the nodes of an archive in this JVM, with their own files but on free ports. */
     private void open(String format, int nodes) throws IOException, InterruptedException {
-        cluster = Cluster.prepare(
-                folder, ClusterPlan.plaintextAtLevelOne(nodes, Trial.SEED).inThisJvm());
+        cluster =
+                Cluster.prepare(folder, ClusterPlan.plaintext(nodes, Trial.SEED).inThisJvm());
         unpack(format, folder);
         for (ClusterNode node : cluster.nodes()) {
             String yaml = Files.readString(node.configuration());
@@ -294,7 +294,7 @@ final class StorageFormatIT {
             assertThat(yaml).contains(node.clientAddress());
             Files.writeString(node.configuration(), yaml + Trial.PROMPT_HINTS);
         }
-        cluster.start();
+        cluster.startWithoutUpgrade();
         await("the ring has the new addresses")
                 .until(() -> cluster.node(1).cluster().getMembersList().stream()
                         .limit(nodes)
