@@ -23,7 +23,7 @@ VARIABLES = {
 MISSING = "missing"
 # An image with this tag has a kvctl that works, and a kvnode that exits at once.
 CRASHING = "crashing"
-# An image with this tag has the programs of an earlier release.
+# An image with this tag has the programs of the previous release.
 FORMER = "former"
 
 

@@ -146,7 +146,7 @@ class Chart(Installation):
         self.space.shell(f"{self.helm('install')} {WAIT}")
 
     def install_former(self) -> None:
-        expect(FORMER in self.machines.other_images, "name the tar.gz of an earlier release with --former")
+        expect(FORMER in self.machines.other_images, "name the tar.gz of the previous release with --former")
         chart = str(self.machines.other_images[FORMER].package / CHART)
         self.space.shell(f"{self.helm('install', {'image.tag': FORMER}, chart)} {WAIT}")
 
@@ -168,6 +168,13 @@ class Chart(Installation):
         former = self.nodes()
         self.space.shell(f"kubectl rollout restart statefulset -l app.kubernetes.io/instance={self.release}")
         self.await_successors(former)
+
+    def stop(self) -> None:
+        pods, controller = self.nodes(), self.controller()
+        self.space.shell(f"kubectl scale deployment {self.name}-controller --replicas 0")
+        self.space.until("the controller has ended", lambda: not controller.runs())
+        self.space.shell(f"kubectl scale statefulset -l app.kubernetes.io/instance={self.release} --replicas 0")
+        self.space.until("the nodes have ended", lambda: not any(pod.runs() for pod in pods))
 
     def autoscale(self, least: int, most: int, capacity: int = 0) -> None:
         self.upgrade({"nodes.min": least, "nodes.max": most, "autoscaling.capacity": capacity})

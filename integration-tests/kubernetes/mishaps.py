@@ -8,6 +8,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 
+from image import FORMER
 from installation import WAIT, Chart
 from machines import HOST, OWN, ZONE
 from pod import Pod
@@ -15,6 +16,8 @@ from waiting import Json, background, expect, sh, within
 
 # The shortest time after which a provider gives a drain up, or uses force.
 DRAIN_LIMIT_SECONDS = 15 * 60
+# That of the tar.gz under test. The release in --former has the level before it.
+LATEST_LEVEL = 12
 
 
 def serve_from_local_disks(site: Chart) -> None:
@@ -206,7 +209,7 @@ def volume_not_grown(site: Chart) -> str:
 
 
 def former_release(site: Chart) -> str:
-    """Helm upgrades an installation of the release in --former, and goes back. Both keep its Secrets, claims and data."""
+    """Helm upgrades an installation of the release in --former, goes back, and upgrades again. All keep its Secrets, claims and data."""
     site.install_former()
     site.serve()
     began, before, pods = time.time(), (site.claims(), site.secrets()), site.nodes()
@@ -217,6 +220,38 @@ def former_release(site: Chart) -> str:
     expect_kept_by_tools(site)
     site.space.shell(f"helm rollback {site.release} {WAIT}")
     expect((site.claims(), site.secrets()) == before, "the rollback has changed claims or Secrets")
+    expect({pod.tag for pod in site.nodes()} == {FORMER}, "the rollback has left a pod with the new image")
+    site.application.await_served()
+    site.expect_no_loss()
+    site.upgrade({})
+    site.expect_one_at_a_time(began)
+    return finish_upgrade(site)
+
+
+def former_migration(site: Chart) -> str:
+    """The manual's steps of a migration stop all pods of the release in --former, and start them with the new image and the permission."""
+    site.install_former()
+    site.serve()
+    before, pods = (site.claims(), site.secrets()), site.nodes()
+    site.stop()
+    site.upgrade({"nodes.config.storage.migrateTo": LATEST_LEVEL}, wait=f"--force-conflicts {WAIT}")
+    site.await_members(len(pods))
+    started = [pod for pod in site.space.pods_ever(site.node_pattern) if pod not in pods]
+    expect(FORMER not in {pod.tag for pod in started}, "a pod has started with the former image")
+    settings = [pod.metadata["annotations"]["quorate.dev/configuration"] for pod in started]
+    expect(all(f"migrateTo: {LATEST_LEVEL}" in each for each in settings), "a pod has started without the permission")
+    expect((site.claims(), site.secrets()) == before, "the migration has changed claims or Secrets")
+    return finish_upgrade(site)
+
+
+def finish_upgrade(site: Chart) -> str:
+    def level() -> int:
+        return int(json.loads(site.kvctl("cluster status -o json"))["level"])
+
+    site.await_members(len(site.nodes()))
+    expect(level() == LATEST_LEVEL - 1, "the level was raised without kvctl cluster upgrade")
+    site.kvctl("cluster upgrade --yes")
+    site.space.until(f"the cluster has level {LATEST_LEVEL}", lambda: level() == LATEST_LEVEL, 3)
     site.application.await_served()
     site.expect_no_loss()
     return f"{len(site.application.written())} keys"
@@ -233,4 +268,5 @@ ALL: list[Callable[[Chart], str]] = [
     stuck_snapshot,
     volume_not_grown,
     former_release,
+    former_migration,
 ]

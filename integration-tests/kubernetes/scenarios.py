@@ -173,11 +173,8 @@ def one_away(site: Chart) -> str:
 def stop(site: Chart) -> str:
     """After all is scaled to 0, the controller starts the members again."""
     site.serve()
-    pods, claims, controller = site.nodes(), site.claims(), site.controller()
-    site.space.shell(f"kubectl scale deployment {site.name}-controller --replicas 0")
-    site.space.until("the controller has ended", lambda: not controller.runs())
-    site.space.shell(f"kubectl scale statefulset -l app.kubernetes.io/instance={site.release} --replicas 0")
-    site.space.until("the nodes have ended", lambda: not any(pod.runs() for pod in pods))
+    pods, claims = site.nodes(), site.claims()
+    site.stop()
     site.space.shell(f"kubectl scale deployment {site.name}-controller --replicas 1")
     site.await_members(len(pods))
     expect(site.claims() == claims, "the claims have changed")

@@ -119,7 +119,8 @@ spec:
             - {name: peer, containerPort: 7401}
             - {name: admin, containerPort: 7402}
             - {name: monitoring, containerPort: 7403}
-          # Over HTTP, because the kubelet's gRPC probe has no TLS. The port opens when the commit log is replayed.
+          # Over HTTP, because the kubelet's gRPC probe has no TLS. The port opens when the commit log is replayed, or when a migration begins,
+          # so neither probe limits the time of a migration.
           startupProbe:
             httpGet: {path: /healthz, port: monitoring}
             periodSeconds: 2

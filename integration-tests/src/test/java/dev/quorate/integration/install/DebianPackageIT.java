@@ -40,14 +40,16 @@ final class DebianPackageIT {
             unset JAVA_HOME XDG_STATE_HOME XDG_CACHE_HOME
             """;
 
-    /** The package of 0.0.2 has the version 0.1.0~SNAPSHOT, and apt must take this one for an upgrade. */
+    /** A package that permitted a migration would cut its node off from a cluster of an earlier release. */
     private static final String INSTALL = """
             dpkg --install quorate.deb >&2
             version=$(dpkg-query --show --showformat '${Version}' quorate)
-            dpkg --compare-versions "$version" gt 0.1.0~SNAPSHOT
             echo "package $version"
             kvnode --version
             (cd / && setpriv --reuid quorate --regid quorate --clear-groups kvnode config check /etc/quorate/kvnode.yaml >&2)
+            unit=/usr/lib/systemd/system/quorate.service
+            grep -ih '^[^#]*migrate' /etc/quorate/kvnode.yaml $unit || echo "no migration is permitted"
+            grep ^RestartPreventExitStatus= $unit
             stat --dereference --format 'data %U %a' /etc/quorate/data
             """;
 
@@ -111,6 +113,8 @@ final class DebianPackageIT {
                 .containsExactly(
                         "package " + version.replace('-', '~'),
                         "kvnode " + version,
+                        "no migration is permitted",
+                        "RestartPreventExitStatus=2",
                         "data quorate 700",
                         "quorate-redis cannot read the node's file",
                         "redis://127.0.0.1:6379/0",

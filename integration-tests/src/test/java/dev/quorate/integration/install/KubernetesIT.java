@@ -92,6 +92,11 @@ final class KubernetesIT {
     }
 
     @Test
+    void migrationsStopAllPodsAndStartThemWithThePermission() throws Exception {
+        play("former-migration", "--former", FormerRelease.PREVIOUS.archive().toString());
+    }
+
+    @Test
     void hintsForASlowNodeHoldUpNoRestart() throws Exception {
         play("slow-node");
     }

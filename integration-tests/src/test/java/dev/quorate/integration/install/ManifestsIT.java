@@ -113,6 +113,22 @@ final class ManifestsIT {
     }
 
     @Test
+    void onlyTheOperatorPermitsAMigration() throws Exception {
+        assertThat(succeeds(TEMPLATE + " --set '" + SWITCHES + "'")).doesNotContainIgnoringCase("migrate");
+        assertThat(succeeds("kubectl kustomize \"$REPOSITORY/deploy/kubernetes\""))
+                .doesNotContainIgnoringCase("migrate");
+
+        JsonElement annotations = Manifests.at(
+                chart("nodes.config.storage.migrateTo=12").object("StatefulSet", "db-quorate-a"),
+                "spec/template/metadata/annotations");
+        assertThat(annotations
+                        .getAsJsonObject()
+                        .get("quorate.dev/configuration")
+                        .getAsString())
+                .contains("dir: /var/lib/quorate/data", "migrateTo: 12");
+    }
+
+    @Test
     void theNodesGetTheKmsKeyTheCaAndTheProxyOfTheStore() throws Exception {
         String ca = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n";
         Files.writeString(folder.resolve("ca.crt"), ca);
