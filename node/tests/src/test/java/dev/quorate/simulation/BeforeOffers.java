@@ -17,7 +17,7 @@ final class BeforeOffers {
                 plan.clusters().stream().map(BeforeOffers::of).toList(),
                 plan.links(),
                 plan.workloads(),
-                plan.wantedGrouping());
+                plan.grouping());
     }
 
     static ClusterSpec of(ClusterSpec cluster) {

@@ -242,9 +242,9 @@ class LinkedClustersTest {
     @Tag("full")
     void aNodeThatMissedTheLinkIsAvoided(int machine) {
         found(LinkConfig.DEFAULTS);
-        Stream.of(east, east, west).forEach(this::stepTowardsLink);
+        addLink(east);
         west.healAllBut(List.of(machine), false);
-        IntStream.range(0, 10).forEach(attempt -> stepTowardsLink(west));
+        IntStream.range(0, 10).forEach(attempt -> addLink(west));
         pass(400);
         assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
     }
@@ -270,13 +270,10 @@ class LinkedClustersTest {
     void theStatusNamesEachStepUntilOldDataHasArrived() {
         found(LinkConfig.DEFAULTS);
         putKeys(0, 20);
-        stepTowardsLink(east);
-        stepTowardsLink(east);
-        assertThat(status().map(LinkStatus::reason)).containsOnly("c2 has level 1: run kvctl cluster upgrade there");
-        stepTowardsLink(west);
+        addLink(east);
         assertThat(status().map(LinkStatus::reason))
                 .containsOnly("c2 has no link to this cluster: run kvctl link add there");
-        stepTowardsLink(west);
+        addLink(west);
         assertThat(status().map(LinkStatus::condition)).contains(Condition.COPYING);
         pass(10);
         assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
@@ -571,13 +568,13 @@ class LinkedClustersTest {
 
     private void linked(LinkConfig config) {
         found(config);
-        Stream.of(east, east, west, west).forEach(this::stepTowardsLink);
+        Stream.of(east, west).forEach(this::addLink);
         pass(5);
         assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
     }
 
-    private void stepTowardsLink(SimCluster here) {
-        here.stepTowardsLink((here == east ? west : east).number());
+    private void addLink(SimCluster here) {
+        here.addLink((here == east ? west : east).number());
         pass(1);
     }
 

@@ -12,6 +12,7 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.PlanScope;
@@ -41,7 +42,7 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
     static final long SECOND = 1_000_000_000;
     private static final long MILLI = 1_000_000;
 
-    /** Four founders and a fifth node that may join, with 16 slots, raised from the first level to the latest. */
+    /** Four founders and a fifth node that may join, with 16 slots. */
     static OperatedCluster start(long seed, int mostLoops) {
         return start(seed, mostLoops, 4, Tuning.DEFAULTS);
     }
@@ -75,7 +76,7 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
                 Bucket.Repair.ASYNC,
                 1 << 20,
                 4);
-        Deployment deployment = new Deployment(List.of(), 1, 0, 0, Deployment.Lifecycle.COLLECTING);
+        Deployment deployment = new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.COLLECTING);
         Fleet fleet = Fleet.of(
                 ClusterSpec.of(setup)
                         .withDeployment(deployment)
@@ -85,7 +86,6 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
         OperatedCluster started = new OperatedCluster(fleet, fleet.first());
         fleet.first().startAll();
         started.pass(5);
-        started.change((topology, done) -> topology.upgrade(PATIENCE, done));
         return started;
     }
 

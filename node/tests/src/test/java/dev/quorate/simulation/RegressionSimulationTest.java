@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.plan.DeploymentGenerator;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
@@ -186,7 +185,10 @@ class RegressionSimulationTest {
                 operation(2, 620 * MILLI, 1, ClientOp.Action.GET, 3, 1, ClientOp.Retry.NEVER, 300 * MILLI));
         Setup setup = setup(1, 1, 3_000 * MILLI);
 
-        RunReport report = Simulation.run(Plan.of(ClusterSpec.of(setup).withFaults(faults), operations), new Subject());
+        // With offers, the coordinator would not store the write alone.
+        Plan plan = BeforeOffers.of(Plan.of(ClusterSpec.of(setup).withFaults(faults), operations));
+
+        RunReport report = Simulation.run(plan, new Subject());
 
         assertThat(report.violations()).isEmpty();
         assertThat(report.situations().count(Situation.DAMAGED_RECORD_RESCUED)).isEqualTo(1);
@@ -212,60 +214,59 @@ class RegressionSimulationTest {
     /** The voters were changing; one of the new three was lost and one abstained. The checker asked only the former ones. */
     @Test
     void membersThatMovedNeedAnOperatorWhileMostNewVotersAreMissing() {
-        assertHolds(upgradingFromFirstLevel(5_100_008, 4));
+        assertHolds(deployed(5_100_008, 4));
     }
 
     /** The operator helped after three of the four seconds of rest, and the checker left the cluster only the last one. */
     @Test
     void theRestBeginsWhenTheOperatorHasHelped() {
-        assertHolds(upgradingFromFirstLevel(7_400_711, 1));
+        assertHolds(deployed(7_400_711, 1));
     }
 
     /** All five disks were wiped before any node had joined again, and the checker still asked for the ring that they had held. */
     @Test
     void theLastDiskThatHasTheRingIsNotWiped() {
-        assertHolds(upgradingFromFirstLevel(7_703_498, 4));
+        assertHolds(deployed(7_703_498, 4));
     }
 
     /** A stale replica kept a write that the values of a partial answer had replaced. The checker took the context to cover it. */
     @Test
     void aWriteAfterAPartialAnswerMayStandBesideAnOlderOne() {
-        assertHolds(upgradingFromFirstLevel(6_201_876, 4));
+        assertHolds(deployed(6_201_876, 4));
     }
 
     /** The client's answer came after a replica's disk was restored. The checker held the new disk to the promise of the former one. */
     @Test
     void aLateAnswerPromisesNothingForARestoredDisk() {
-        assertHolds(upgradingFromFirstLevel(7_102_606, 4));
+        assertHolds(deployed(7_102_606, 4));
     }
 
     /** The checker expected the latest write from a sloppy read whose only owner was replaced and cut off. No fallback tells it so. */
     @Test
     void aSloppyReadOfAReplacedNodeMayBeStale() {
-        assertHolds(upgradingFromFirstLevel(2_700_945, 1));
+        assertHolds(deployed(2_700_945, 1));
     }
 
     /** The checker took the repeated report of a node whose leave had been withdrawn for a new one. */
     @Test
     void aNodeThatStaysAfterAllHasRecordsAgain() {
-        assertHolds(upgradingFromFirstLevel(2_804_002, 4));
+        assertHolds(deployed(2_804_002, 4));
     }
 
     /** The only voter could not leave, since its successor had abstained once and was never asked again. */
     @Test
     void aNodeThatAbstainedOnceBecomesAVoterLater() {
-        assertHolds(upgradingFromFirstLevel(1_704_303, 1));
+        assertHolds(deployed(1_704_303, 1));
     }
 
     /** A member at a new address was connected, but got no requests until the pause after its last probe was over. */
     @Test
     void aMemberIsProbedAsSoonAsItIsConnected() {
-        assertHolds(upgradingFromFirstLevel(1_700_935, 1));
+        assertHolds(deployed(1_700_935, 1));
     }
 
-    /** These seeds found their defects with a former release of the first level, if they have an upgrade. */
-    private static Plan upgradingFromFirstLevel(long seed, int mostLoops) {
-        Plan plan = new DeploymentGenerator(PlanGenerator.basePlan(seed)).generate(Feature.FIRST_LEVEL);
+    private static Plan deployed(long seed, int mostLoops) {
+        Plan plan = new DeploymentGenerator(PlanGenerator.basePlan(seed)).generate();
         return PlanGenerator.withLoops(plan, mostLoops);
     }
 

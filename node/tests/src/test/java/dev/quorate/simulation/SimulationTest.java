@@ -12,7 +12,6 @@ import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -63,13 +62,12 @@ class SimulationTest {
     }
 
     @Test
-    void upgradesBeginAtOldLevelsAndAtThePreviousOne() {
+    void upgradesBeginAtTheOldestLevel() {
         assertThat(LongStream.rangeClosed(1, 900)
                         .mapToObj(seed -> PlanGenerator.plan(seed).first().deployment())
                         .filter(deployment -> deployment.formerRelease() != 0)
-                        .collect(Collectors.groupingBy(Deployment::level, Collectors.counting())))
-                .containsOnlyKeys(Feature.FIRST_LEVEL, Feature.SCALING.level(), Feature.LATEST_LEVEL - 1)
-                .allSatisfy((level, plans) -> assertThat(plans).isGreaterThan(30));
+                        .map(Deployment::level))
+                .containsOnly(Feature.OLDEST_LEVEL);
     }
 
     @Test

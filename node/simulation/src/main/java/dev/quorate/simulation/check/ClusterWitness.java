@@ -40,7 +40,7 @@ final class ClusterWitness implements ClusterObserver {
     private final CopyWitness copies;
     private final LifecycleWitness lifecycle;
     private final MembershipWitness membership;
-    private final LevelWitness levels;
+    private final UpgradeWitness levels;
     private final ClockWitness clocks;
     private final LinkWitness links;
     private final OrderWitness order;
@@ -76,7 +76,7 @@ final class ClusterWitness implements ClusterObserver {
         this.copies = copies;
         this.lifecycle = lifecycle;
         this.membership = new MembershipWitness(situations, cluster.ring(), findings);
-        this.levels = new LevelWitness(cluster, findings);
+        this.levels = new UpgradeWitness(cluster, findings);
         this.links = new LinkWitness(cluster, findings);
         this.order = new OrderWitness(cluster, findings);
         if (cluster.ring().latest().scaling().replaces()) {
@@ -93,7 +93,7 @@ final class ClusterWitness implements ClusterObserver {
         return records;
     }
 
-    LevelWitness levels() {
+    UpgradeWitness levels() {
         return levels;
     }
 
@@ -138,7 +138,7 @@ final class ClusterWitness implements ClusterObserver {
         lifecycle.committing(cluster, process, batch);
         records.committing(process, batch);
         copies.committing(batch);
-        levels.committing(process.machine(), batch);
+        levels.committing(process.machine());
         order.committing(process, batch);
         clocks.committing(process);
     }

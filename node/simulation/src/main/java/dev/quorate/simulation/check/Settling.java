@@ -2,7 +2,6 @@ package dev.quorate.simulation.check;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
@@ -101,7 +100,7 @@ public final class Settling {
                 () -> cluster.hintsLeft() ? Optional.of("hints are left") : Optional.empty());
     }
 
-    /** I19: all that has ended is collected. If the upgrade has failed so far, the operator repeats it. */
+    /** I19: all that has ended is collected.  */
     private void collect(SimCluster cluster) {
         if (!cluster.deployment().collects()) {
             return;
@@ -112,13 +111,12 @@ public final class Settling {
             world.passWhile(() -> leftover(cluster), SECOND / 2, PATIENCE_NANOS + MOST_SECONDS_AHEAD * SECOND);
             return;
         }
-        await(cluster, "I19", SECOND / 2, PATIENCE_NANOS + (wrongSeconds + secondsAhead(cluster)) * SECOND, () -> {
-            Optional<String> left = leftover(cluster);
-            if (left.isPresent() && !cluster.ring().latest().allows(Feature.COLLECTING)) {
-                cluster.upgrade();
-            }
-            return left;
-        });
+        await(
+                cluster,
+                "I19",
+                SECOND / 2,
+                PATIENCE_NANOS + (wrongSeconds + secondsAhead(cluster)) * SECOND,
+                () -> leftover(cluster));
     }
 
     /** A longest life and then a feed's retention count from the time of the write (T4 and X8). Returns how far in the future the latest such time is. */

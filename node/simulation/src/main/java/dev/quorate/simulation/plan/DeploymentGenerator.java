@@ -17,13 +17,6 @@ public final class DeploymentGenerator {
 
     /** Among the plans in which no voter loses its disk; that makes a third of all. */
     private static final double UPGRADES = 0.43;
-    /** Among the upgrades; the others begin at the first level. */
-    private static final double FROM_PREVIOUS_LEVEL = 0.5;
-    /** Among the plans without an upgrade. */
-    private static final double AT_LATEST_LEVEL = 0.75;
-
-    /** Among the plans that would begin at an old level; they begin at the latest one, or upgrade from the one before it. */
-    private static final double RECENT = 0.65;
 
     private static final double SEVERAL_DATACENTERS = 0.35;
     /** Among the plans that allow it; that makes over a third of all. */
@@ -50,46 +43,26 @@ public final class DeploymentGenerator {
         this.changes = new ArrayList<>(base.first().changes());
     }
 
-    /** Most of these plans use the latest level. The others are those of {@link #generate()}. */
-    Plan generateRecent() {
-        return SimRandom.fork(base.seed(), "recent level", 0).chance(RECENT)
-                ? generate(Feature.LATEST_LEVEL - 1, true)
-                : generate();
-    }
-
-    /** Half of these plans begin at an old level. */
     public Plan generate() {
-        // With its own random numbers, so that a seed has the same faults and operations at either level.
-        boolean previous = SimRandom.fork(base.seed(), "former level", 0).chance(FROM_PREVIOUS_LEVEL);
-        return generate(previous ? Feature.SCALING.level() : Feature.FIRST_LEVEL);
-    }
-
-    /** @param formerLevel the highest level of the former release, if the plan has an upgrade */
-    public Plan generate(int formerLevel) {
-        return generate(formerLevel, false);
-    }
-
-    private Plan generate(int formerLevel, boolean recent) {
         boolean ringMayChange = faults.stream().noneMatch(fault -> PlanGenerator.AMNESIA.contains(fault.kind()));
         boolean upgrades = ringMayChange && random.chance(UPGRADES);
-        boolean latest = !upgrades && (random.chance(AT_LATEST_LEVEL) || recent);
         List<Integer> datacenters = random.chance(SEVERAL_DATACENTERS) ? addDatacenters() : List.of();
-        int localPercent = latest && !datacenters.isEmpty() ? random.pick(List.of(30, 60, 95)) : upgrades ? 15 : 0;
+        int localPercent = datacenters.isEmpty() ? 0 : random.pick(List.of(30, 60, 95));
         Deployment deployment = new Deployment(
                 datacenters,
-                latest ? Feature.LATEST_LEVEL : upgrades ? formerLevel : Feature.FIRST_LEVEL,
+                upgrades ? Feature.OLDEST_LEVEL : Feature.LATEST_LEVEL,
                 upgrades ? addUpgrade() : 0,
                 localPercent,
-                ringMayChange && (latest || upgrades) ? addLifecycle(latest) : Deployment.Lifecycle.NONE);
+                ringMayChange ? addLifecycle() : Deployment.Lifecycle.NONE);
         return withWorkloads(base.withCluster(
                 base.first().withDeployment(deployment).withFaults(faults).withChanges(changes)));
     }
 
-    /** Adds nothing but a rolling upgrade from that level. */
-    Plan upgradingFrom(int formerLevel) {
+    /** Adds nothing but a rolling upgrade from the previous release. */
+    Plan upgrading() {
         Deployment usual = base.first().deployment();
-        Deployment upgrading =
-                new Deployment(usual.datacenters(), formerLevel, addUpgrade(), usual.localPercent(), usual.lifecycle());
+        Deployment upgrading = new Deployment(
+                usual.datacenters(), Feature.OLDEST_LEVEL, addUpgrade(), usual.localPercent(), usual.lifecycle());
         return base.withCluster(
                 base.first().withDeployment(upgrading).withFaults(faults).withChanges(changes));
     }
@@ -106,13 +79,13 @@ public final class DeploymentGenerator {
                 : racing;
     }
 
-    private Deployment.Lifecycle addLifecycle(boolean atLatestLevel) {
+    private Deployment.Lifecycle addLifecycle() {
         // A node notices an old identity by its records, which collection takes away.
         if (faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.IDENTITY_ROLLED_BACK)
                 || !random.chance(COLLECTING)) {
             return Deployment.Lifecycle.NONE;
         }
-        boolean expires = atLatestLevel && random.chance(0.8);
+        boolean expires = random.chance(0.8);
         // A majority that jumps ahead lets values expire early, and one that is set back delays collection.
         faults.replaceAll(fault -> fault.kind() == Fault.Kind.CLOCK_JUMP && (expires || fault.pick() % 2 != 0)
                 ? fault.as(Fault.Kind.WRONG_CLOCK)

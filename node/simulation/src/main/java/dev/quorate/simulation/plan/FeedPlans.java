@@ -127,6 +127,6 @@ public final class FeedPlans {
                 random, random.between(30, 120), plan.first().setup().chaosNanos());
         List<Workload<?>> workloads = new ArrayList<>(plan.workloads());
         workloads.add(0, new FeedWorkload(types, random.chance(0.3), schedule, retentionSeconds, steps));
-        return new Plan(plan.clusters(), plan.links(), workloads, plan.wantedGrouping());
+        return new Plan(plan.clusters(), plan.links(), workloads, plan.grouping());
     }
 }

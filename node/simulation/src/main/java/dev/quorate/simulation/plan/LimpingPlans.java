@@ -2,12 +2,10 @@ package dev.quorate.simulation.plan;
 
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.workload.RoutedWorkload;
 import dev.quorate.simulation.workload.RoutedWorkload.Scene;
 import dev.quorate.simulation.world.ClusterSpec;
-import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.Limp;
 import dev.quorate.simulation.world.LinkSpec;
@@ -26,8 +24,6 @@ public final class LimpingPlans {
     private static final long MILLI = 1_000_000;
     private static final long CHAOS_NANOS = 6_000 * MILLI;
     private static final int STEPS = 1_000;
-    private static final Deployment LATEST =
-            new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.NONE);
 
     /** By the seed. */
     private static final List<Scene> SCENES = List.of(
@@ -78,7 +74,6 @@ public final class LimpingPlans {
 
     static ClusterSpec healthy(long seed, Scene scene, int mostLoops, SimRandom random) {
         return ClusterSpec.of(setup(seed, scene, random))
-                .withDeployment(LATEST)
                 .withTuning(PlanBuilder.tuning(1 << 20, 1000, Duration.ofHours(1)))
                 .withLoops(mostLoops);
     }

@@ -1,7 +1,6 @@
 package dev.quorate.simulation.plan;
 
 import dev.quorate.core.model.Mode;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.workload.ExpiryWorkload;
 import dev.quorate.simulation.workload.RaceWorkload;
 import dev.quorate.simulation.workload.RegionalWorkload;
@@ -19,8 +18,6 @@ import java.util.List;
  * them. In a third of the seeds marks alone must bring every write. In another third, values expire and are collected.
  */
 public final class LinkPlans {
-    private static final Deployment LATEST =
-            new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.NONE);
 
     private LinkPlans() {}
 
@@ -33,7 +30,6 @@ public final class LinkPlans {
         SimRandom random = SimRandom.fork(seed, "links", 0);
         boolean marksAlone = seed % 3 == 0;
         boolean collects = seed % 3 == 1;
-        Deployment lasting = SimRandom.fork(seed, "links level", 0).chance(0.7) ? LATEST : Deployment.PLAIN;
         // Where records are collected, some of them should be before the faults end.
         PlanBuilder builder = new PlanBuilder(seed, random, Duration.ofSeconds(collects ? 6 : 3), mostLoops);
         for (int left = random.chance(0.6) ? 2 : 3; left > 0; left--) {
@@ -42,7 +38,7 @@ public final class LinkPlans {
                     random.pick(List.of(2, 3, 3)),
                     // A fallback that coordinates gives its record away, and the mark with it.
                     marksAlone || random.chance(0.5) ? Mode.STRICT : Mode.SLOPPY,
-                    collects ? Deployment.WITH_EXPIRY : lasting,
+                    collects ? Deployment.WITH_EXPIRY : Deployment.PLAIN,
                     PlanBuilder.tuning(
                             random.pick(List.of(20_000, 1 << 20)),
                             random.pick(List.of(2, 8, 1000)),

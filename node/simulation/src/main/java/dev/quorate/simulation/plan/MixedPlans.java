@@ -1,7 +1,6 @@
 package dev.quorate.simulation.plan;
 
 import dev.quorate.core.model.Mode;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.plan.GrowthPlans.GrowthShape;
 import dev.quorate.simulation.workload.ExpiryWorkload;
 import dev.quorate.simulation.world.ClusterSpec;
@@ -101,8 +100,7 @@ public final class MixedPlans {
         addCluster(List.of(3, 3, 4, 5));
         Plan plan = builder.build(
                 LinkSpec.NONE, List.of(builder.roamingClients(10), new ExpiryWorkload(builder.moments(20))));
-        // Release 1.0.0 has this level.
-        return new DeploymentGenerator(withTypesAndFeeds(plan)).upgradingFrom(Feature.CHANGES.level());
+        return new DeploymentGenerator(withTypesAndFeeds(plan)).upgrading();
     }
 
     private void addCluster(List<Integer> sizes) {

@@ -1,7 +1,6 @@
 package dev.quorate.simulation.plan;
 
 import dev.quorate.core.model.Mode;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.LinkSpec;
@@ -18,8 +17,6 @@ public final class OldCopyPlans {
     private static final Duration CHAOS = Duration.ofSeconds(6);
     private static final long SECOND = 1_000_000_000L;
     private static final Tuning TUNING = PlanBuilder.tuning(1 << 20, 1000, Duration.ofHours(1));
-    private static final Deployment LATEST =
-            new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.NONE);
 
     private OldCopyPlans() {}
 
@@ -33,7 +30,11 @@ public final class OldCopyPlans {
         SimRandom random = SimRandom.fork(seed, "old copy", 0);
         PlanBuilder builder = new PlanBuilder(seed, random, CHAOS, mostLoops);
         builder.addCluster(
-                random.pick(List.of(3, 4, 4, 5)), 3, Mode.STRICT, expires ? Deployment.WITH_EXPIRY : LATEST, TUNING);
+                random.pick(List.of(3, 4, 4, 5)),
+                3,
+                Mode.STRICT,
+                expires ? Deployment.WITH_EXPIRY : Deployment.PLAIN,
+                TUNING);
         long copiedAt = random.between(SECOND, 3 * SECOND);
         long age = random.between(SECOND / 10, 2 * SECOND);
         builder.addFault(1, Fault.Kind.RECOVERED_COPY, copiedAt, age);

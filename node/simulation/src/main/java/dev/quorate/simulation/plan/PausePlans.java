@@ -1,7 +1,6 @@
 package dev.quorate.simulation.plan;
 
 import dev.quorate.core.model.Mode;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.workload.ExpiryWorkload;
 import dev.quorate.simulation.workload.RoutedWorkload;
 import dev.quorate.simulation.workload.Workload;
@@ -29,8 +28,6 @@ public final class PausePlans {
     private static final Duration CHAOS = Duration.ofSeconds(7);
     private static final Duration SETTLING = Duration.ofSeconds(2);
     private static final Tuning TUNING = PlanBuilder.tuning(1 << 20, 1000, Duration.ofHours(1));
-    private static final Deployment LATEST =
-            new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.NONE);
     private static final List<Fault.Kind> DELAYING = List.of(
             Fault.Kind.PAUSE,
             Fault.Kind.PAUSE,
@@ -56,7 +53,7 @@ public final class PausePlans {
                 random.pick(List.of(3, 3, 5)),
                 random.pick(List.of(3, 5)),
                 Mode.STRICT,
-                past == Past.TIME ? Deployment.WITH_EXPIRY : LATEST,
+                past == Past.TIME ? Deployment.WITH_EXPIRY : Deployment.PLAIN,
                 TUNING);
         List<Workload<?>> workloads = new ArrayList<>(
                 List.of(new RoutedWorkload(RoutedWorkload.Scene.ROUGH, SETTLING, builder.moments(600))));

@@ -1,7 +1,6 @@
 package dev.quorate.simulation.plan;
 
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.workload.ClientOp;
 import dev.quorate.simulation.workload.KeyValueWorkload;
 import dev.quorate.simulation.workload.Workload;
@@ -20,9 +19,9 @@ import java.util.stream.Stream;
  * Everything that happens in a run, as data, so that a failing run can be reduced by removing parts.
  *
  * @param clusters in the order of their numbers; they have the same keys and the same time for faults
- * @param wantedGrouping takes effect only if all clusters begin at a level that allows separators: see {@link #grouping}
+ * @param grouping of all buckets that the workloads need
  */
-public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>> workloads, Grouping wantedGrouping) {
+public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>> workloads, Grouping grouping) {
     /** The seed decides whether the buckets of the workloads have a separator. */
     public Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>> workloads) {
         this(clusters, links, workloads, Grouping.of(clusters.get(0).setup().seed()));
@@ -50,30 +49,23 @@ public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>>
     Plan withCluster(ClusterSpec cluster) {
         List<ClusterSpec> all = new ArrayList<>(clusters);
         all.set(cluster.number() - 1, cluster);
-        return new Plan(all, links, workloads, wantedGrouping);
+        return new Plan(all, links, workloads, grouping);
     }
 
     public Plan withWorkload(int index, Workload<?> workload) {
         List<Workload<?>> all = new ArrayList<>(workloads);
         all.set(index, workload);
-        return new Plan(clusters, links, all, wantedGrouping);
+        return new Plan(clusters, links, all, grouping);
     }
 
     public Plan plus(Workload<?> workload) {
         List<Workload<?>> all = new ArrayList<>(workloads);
         all.add(workload);
-        return new Plan(clusters, links, all, wantedGrouping);
+        return new Plan(clusters, links, all, grouping);
     }
 
     public Plan withGrouping(Grouping other) {
         return new Plan(clusters, links, workloads, other);
-    }
-
-    /** The grouping of all buckets that the workloads need. */
-    public Grouping grouping() {
-        return clusters.stream().allMatch(cluster -> cluster.deployment().level() >= Feature.GROUPS.level())
-                ? wantedGrouping
-                : Grouping.NONE;
     }
 
     /** The buckets that the workloads need in that cluster. Their ids follow that of the default bucket. */

@@ -163,7 +163,7 @@ final class PlanBuilder {
         }
     }
 
-    /** At so many random times, the operators take a step towards each link of that shape. */
+    /** At so many random times, the operators try to add each link of that shape. */
     void addLinking(int rounds, LinkSpec.Shape shape) {
         for (Moment moment : moments(rounds)) {
             for (int here = 1; here <= clusters.size(); here++) {

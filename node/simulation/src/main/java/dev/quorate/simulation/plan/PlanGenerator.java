@@ -143,10 +143,10 @@ public final class PlanGenerator {
 
     /** For nodes with one event loop. */
     public static Plan plan(long seed) {
-        return WrongClocks.addTo(Limps.addTo(Races.addTo(new DeploymentGenerator(basePlan(seed)).generateRecent())));
+        return WrongClocks.addTo(Limps.addTo(Races.addTo(new DeploymentGenerator(basePlan(seed)).generate())));
     }
 
-    /** The plan in one datacenter and at the first level, as it was for seeds that found a defect before there were others. */
+    /** The plan in one datacenter, with one release and without collection. */
     public static Plan basePlan(long seed) {
         return new PlanGenerator(seed, false).generate();
     }

@@ -1,6 +1,5 @@
 package dev.quorate.simulation.plan;
 
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.workload.ClientOp;
 import dev.quorate.simulation.workload.KeyValueWorkload;
 import dev.quorate.simulation.world.Fault;
@@ -34,7 +33,7 @@ final class Races {
     /** @param plan of one cluster, whose first workload is that of the default bucket */
     static Plan addTo(Plan plan) {
         SimRandom random = SimRandom.fork(plan.seed(), "races", 0);
-        if (plan.first().deployment().level() < Feature.OFFERS.level() - 1 || !random.chance(SHARE_OF_PLANS)) {
+        if (!random.chance(SHARE_OF_PLANS)) {
             return plan;
         }
         Setup setup = plan.first().setup();

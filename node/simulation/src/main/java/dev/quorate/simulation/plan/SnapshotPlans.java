@@ -74,8 +74,7 @@ public final class SnapshotPlans {
         this.chaosNanos = chaos.toNanos();
         this.builder = new PlanBuilder(seed, random, chaos, mostLoops);
         this.writes = random.chance(0.7) ? Mode.STRICT : Mode.SLOPPY;
-        int level =
-                scene != SnapshotScene.VACANCY && random.chance(0.15) ? Feature.GROUPS.level() : Feature.LATEST_LEVEL;
+        int level = random.chance(0.15) ? Feature.OLDEST_LEVEL : Feature.LATEST_LEVEL;
         this.deployment = new Deployment(List.of(), level, 0, 0, Deployment.Lifecycle.EXPIRING);
         this.tuning = PlanBuilder.tuning(1 << 20, 1000, Duration.ofSeconds(random.pick(List.of(3, 3600))));
         this.replicas = scene == SnapshotScene.FIVE_REPLICAS || scene == SnapshotScene.GROWTH ? 5 : 3;

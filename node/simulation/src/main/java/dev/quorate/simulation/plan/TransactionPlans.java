@@ -55,7 +55,7 @@ public final class TransactionPlans {
                 snapshots.snapshots(),
                 new RestoredRun(atLatestLevel(restored.cluster()), List.copyOf(later), restored.steps()),
                 snapshots.steps().stream().filter(step -> random.chance(0.3)).toList()));
-        return new Plan(usual.clusters(), usual.links(), workloads, usual.wantedGrouping());
+        return new Plan(usual.clusters(), usual.links(), workloads, usual.grouping());
     }
 
     private static Plan atLatestLevel(Plan plan) {
@@ -63,7 +63,7 @@ public final class TransactionPlans {
                 plan.clusters().stream().map(TransactionPlans::atLatestLevel).toList(),
                 plan.links(),
                 plan.workloads(),
-                plan.wantedGrouping());
+                plan.grouping());
     }
 
     private static ClusterSpec atLatestLevel(ClusterSpec cluster) {

@@ -39,7 +39,7 @@ public final class TypePlans {
         Plan plan = withMergingClients(base(seed, mostLoops, random), random);
         if (mayUpgrade(plan) && SimRandom.fork(seed, "types upgrade", 0).chance(UPGRADES)) {
             // Without the races of counters, which need the latest level from the start.
-            return new DeploymentGenerator(plan).upgradingFrom(Feature.LATEST_LEVEL - 1);
+            return new DeploymentGenerator(plan).upgrading();
         }
         return plan.plus(new CounterRaceWorkload(
                 Moment.scatter(random, 8, plan.first().setup().chaosNanos())));

@@ -3,7 +3,6 @@ package dev.quorate.simulation.workload;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.check.Convergence;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.check.RecordedRead.Occasion;
@@ -133,8 +132,7 @@ final class ClusterProbes {
     }
 
     private boolean judgesPlainWrites() {
-        return setup.blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN
-                && cluster.deployment().level() >= Feature.CONDITIONS.level();
+        return setup.blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN;
     }
 
     /** I23: while a majority of the owners is healthy, a plain write reports that it overwrote. */

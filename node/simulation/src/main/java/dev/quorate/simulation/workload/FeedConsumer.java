@@ -14,7 +14,6 @@ import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import java.time.Duration;
@@ -115,9 +114,7 @@ final class FeedConsumer {
                         ? put.with(new Mutation.SetUpdate(List.of(Bytes.utf8(name)), List.of()))
                         : put;
         List<String> underThisCursor = acknowledged;
-        if (bucket.type() == BucketType.LINEARIZABLE
-                && cluster.ring().latest().allows(Feature.TRANSACTIONS)
-                && name.hashCode() % 2 == 0) {
+        if (bucket.type() == BucketType.LINEARIZABLE && name.hashCode() % 2 == 0) {
             var action = new ClientTransaction.KeyAction(
                     bucket.name(), write.key(), ClientTransaction.KeyCondition.NONE, write);
             ClientTransaction transaction = new ClientTransaction(List.of(action), false, "", Bytes.EMPTY, 0);

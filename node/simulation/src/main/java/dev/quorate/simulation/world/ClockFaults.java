@@ -1,7 +1,6 @@
 package dev.quorate.simulation.world;
 
 import dev.quorate.core.membership.Timekeeper;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.ClusterClock;
@@ -10,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes wall clocks wrong. Single wrong clocks stay within what the nodes promise to bear: they are a minority of the members in every ring, all nodes
- * run a release that agrees on the time, and no node waits so long for the time that it assumes its wrong one. The operator corrects them before any of that ends.
+ * Makes wall clocks wrong. Single wrong clocks stay within what the nodes promise to bear: they are a minority of the members in every ring,
+ * and no node waits so long for the time that it assumes its wrong one. The operator corrects them before any of that ends.
  */
 final class ClockFaults {
     private static final long WATCH_NANOS = 250_000_000L;
@@ -89,16 +88,14 @@ final class ClockFaults {
         calendar.later(fault, this::correctAll);
     }
 
-    /** Call when a machine has got another release. */
-    void keepBearable() {
+    private void keepBearable() {
         if (!allWrong && !isBearable()) {
             correctAll();
         }
     }
 
     private boolean isBearable() {
-        return room.machines().stream().allMatch(machine -> machine.supportedLevel() == Feature.LATEST_LEVEL)
-                && rings.stream().map(ring -> ring.table().members()).allMatch(this::hasRightMajority);
+        return rings.stream().map(ring -> ring.table().members()).allMatch(this::hasRightMajority);
     }
 
     private boolean hasRightMajority(List<Member> members) {

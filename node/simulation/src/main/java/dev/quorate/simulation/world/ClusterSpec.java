@@ -35,7 +35,7 @@ public record ClusterSpec(
         changes = List.copyOf(changes);
     }
 
-    /** The only cluster of a run, in one datacenter, at the first level and without faults. */
+    /** The only cluster of a run, in one datacenter, at the latest level and without faults. */
     public static ClusterSpec of(Setup setup) {
         return new ClusterSpec(1, setup, Deployment.PLAIN, Tuning.DEFAULTS, 1, List.of(), List.of());
     }

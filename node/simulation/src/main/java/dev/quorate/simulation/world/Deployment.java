@@ -26,8 +26,8 @@ public record Deployment(
     /** The limit for the offset of each clock, where values expire. */
     public static final long SKEW_MILLIS = 500;
 
-    /** One datacenter and one release, at the first level. */
-    public static final Deployment PLAIN = new Deployment(List.of(), Feature.FIRST_LEVEL, 0, 0, Lifecycle.NONE);
+    /** One datacenter and one release, at the latest level. */
+    public static final Deployment PLAIN = new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Lifecycle.NONE);
 
     /** One datacenter and one release, at the latest level, with collection and expiry. */
     public static final Deployment WITH_EXPIRY =

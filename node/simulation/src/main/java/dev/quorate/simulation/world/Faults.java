@@ -490,7 +490,6 @@ final class Faults {
     private void install(SimMachine machine, int level, Fault fault) {
         crash(machine, fault, 1, machine.freshBoot());
         machine.install(level);
-        clockFaults.keepBearable();
     }
 
     private void failLog(SimMachine machine, Fault fault) {

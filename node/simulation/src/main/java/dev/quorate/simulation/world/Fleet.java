@@ -116,7 +116,7 @@ public final class Fleet {
         clusters.forEach(SimCluster::heal);
     }
 
-    /** Takes a step towards each link that a node lacks, and describes one of them; empty if none is missing. */
+    /** Tries to add each link that a node lacks, and describes one of them; empty if none is missing. */
     public Optional<String> addMissingLinks() {
         Optional<String> missing = Optional.empty();
         for (SimCluster here : clusters) {
@@ -124,7 +124,7 @@ public final class Fleet {
                 if (links.shape().links(here.number(), there.number(), healed)
                         && here.serving().stream()
                                 .anyMatch(process -> process.ring().link(there.number()) == null)) {
-                    here.stepTowardsLink(there.number());
+                    here.addLink(there.number());
                     missing = Optional.of(here + " has no link to " + there);
                 }
             }

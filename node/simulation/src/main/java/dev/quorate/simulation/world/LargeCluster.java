@@ -5,10 +5,8 @@ import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.peer.WireSizes;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +96,7 @@ public final class LargeCluster {
                 BUCKET.readRepair(),
                 replication.hintBytesPerOwner(),
                 size.founders());
-        return ClusterSpec.of(setup)
-                .withDeployment(new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.NONE));
+        return ClusterSpec.of(setup);
     }
 
     public Fleet fleet() {

@@ -4,7 +4,6 @@ import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -203,9 +202,7 @@ public final class MachineRoom {
         NodeCore core = new NodeCore(
                 settings.of(process.identity(), machine.disk().admitted()),
                 ports,
-                settings.goesByOwnClocks() || machine.supportedLevel() < Feature.LATEST_LEVEL
-                        ? new OwnClocks()
-                        : Electorate.ALL_MEMBERS);
+                settings.goesByOwnClocks() ? new OwnClocks() : Electorate.ALL_MEMBERS);
         process.run(core, machine.supportedLevel());
         observer.started(process);
         core.whole().ring().onChange((before, now) -> {

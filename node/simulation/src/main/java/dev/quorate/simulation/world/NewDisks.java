@@ -34,7 +34,7 @@ final class NewDisks {
 
     /** Whether the machine of this fault joins, and does not start as a founder. */
     boolean joins(Fault fault, int writeQuorum) {
-        return ring.latest().allows(Feature.DISKS) && writeQuorum > 1 && fault.pick() % 4 != 0;
+        return writeQuorum > 1 && fault.pick() % 4 != 0;
     }
 
     /** The machine runs no process, and has an empty disk. */

@@ -5,7 +5,7 @@ import dev.quorate.core.model.NodeId;
 import java.util.List;
 
 /**
- * Each node goes by the clock of its machine, as those of release 1.0.0 do. The other protocols must bear clocks that differ, which a cluster that
+ * Each node goes by the clock of its machine. The other protocols must bear clocks that differ, which a cluster that
  * agrees on the time would seldom ask of them.
  */
 public final class OwnClocks implements Electorate {

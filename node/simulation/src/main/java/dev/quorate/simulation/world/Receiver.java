@@ -33,22 +33,10 @@ public interface Receiver {
     default void onTime(long clusterMillis) {}
 
     static Receiver of(Router router) {
-        return of(router, true);
-    }
-
-    /** @param tellsTime false for a former release, whose answers have no clocks */
-    static Receiver of(Router router, boolean tellsTime) {
         return new Receiver() {
             @Override
             public void onRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
-                router.onPeerRequest(
-                        from,
-                        request,
-                        timeout,
-                        reply -> answer.accept(
-                                !tellsTime && reply instanceof PeerReply.Pong pong
-                                        ? new PeerReply.Pong(pong.delayNanos(), null)
-                                        : reply));
+                router.onPeerRequest(from, request, timeout, answer);
             }
 
             @Override
@@ -68,7 +56,7 @@ public interface Receiver {
 
             @Override
             public long confirmedMillis() {
-                return tellsTime ? router.time().confirmedMillis() : 0;
+                return router.time().confirmedMillis();
             }
 
             @Override

@@ -28,7 +28,7 @@ public record RingChange(int number, Command kind, long atNanos, int asked, int 
         SPLIT,
         /** The level is raised, if all members support the next one. */
         UPGRADE,
-        /** The next step towards a link to the cluster with the number {@code other}: the upgrade, then the link itself. */
+        /** A link to the cluster with the number {@code other} is added. */
         LINK,
         /** The link to the cluster with the number {@code other} is removed. */
         UNLINK,

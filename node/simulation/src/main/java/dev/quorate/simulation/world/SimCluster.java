@@ -384,9 +384,9 @@ public final class SimCluster implements FaultyPaths.Host {
         }
     }
 
-    /** Asks a node for the next step towards a link to that cluster. */
-    public void stepTowardsLink(int there) {
-        onAny(process -> operator.stepTowardsLink(process, there));
+    /** Asks a node to add a link to that cluster. */
+    public void addLink(int there) {
+        onAny(process -> operator.addLink(process, there));
     }
 
     /** Asks a node to raise the level. */

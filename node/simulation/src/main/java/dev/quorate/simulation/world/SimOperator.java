@@ -90,7 +90,7 @@ final class SimOperator {
             case CANCEL -> topology.cancelAll(PATIENCE, this::happened);
             case SPLIT -> topology.split(PATIENCE, this::happened);
             case UPGRADE -> topology.upgrade(PATIENCE, outcome -> {});
-            case LINK -> stepTowardsLink(asked, change.other());
+            case LINK -> addLink(asked, change.other());
             case UNLINK -> topology.removeLink(lines.linkTo(change.other()).name(), PATIENCE, this::happened);
             case PAUSE -> {
                 topology.pause(true, PATIENCE, this::happened);
@@ -99,13 +99,11 @@ final class SimOperator {
         }
     }
 
-    /** Raises the level if links need that, and otherwise adds the link. Call it on the loop of the asked process. */
-    void stepTowardsLink(SimProcess asked, int there) {
+    /** Adds the link if it is missing. Call it on the loop of the asked process. */
+    void addLink(SimProcess asked, int there) {
         Topology topology = asked.core().whole().topology();
         List<SimProcess> others = lines.cluster(there).serving();
-        if (!asked.ring().allows(Feature.LINKS)) {
-            topology.upgrade(PATIENCE, outcome -> {});
-        } else if (asked.ring().link(there) == null && !others.isEmpty()) {
+        if (asked.ring().link(there) == null && !others.isEmpty()) {
             topology.addLink(
                     lines.linkTo(there),
                     lines.greeting(cluster, asked, there),

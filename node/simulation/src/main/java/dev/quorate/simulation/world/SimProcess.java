@@ -171,7 +171,7 @@ public final class SimProcess implements SimNetwork.Endpoint {
 
     @Override
     public Receiver receiver() {
-        return Receiver.of(router(), supportedLevel == Feature.LATEST_LEVEL);
+        return Receiver.of(router());
     }
 
     /**

@@ -1,0 +1,82 @@
+package dev.quorate.simulation.check;
+
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.simulation.world.AgreedRing;
+import dev.quorate.simulation.world.SimCluster;
+import dev.quorate.simulation.world.SimMessage;
+import dev.quorate.simulation.world.SimProcess;
+import java.util.Arrays;
+
+/**
+ * U1: nothing is sent or stored below its level, and the level rises only when all members support it. A machine of the
+ * former release runs today's core too, so this witness objects to what that release could not bear.
+ */
+final class UpgradeWitness {
+
+    private final AgreedRing ring;
+    private final SimCluster cluster;
+    private final Findings findings;
+    // By machine: the level that all loops of its latest process were last seen to use.
+    private final int[] levels;
+
+    UpgradeWitness(SimCluster cluster, Findings findings) {
+        this.ring = cluster.ring();
+        this.cluster = cluster;
+        this.findings = findings;
+        this.levels = new int[cluster.machineCount() + 1];
+        Arrays.fill(levels, ring.latest().level());
+    }
+
+    /** Whether every node uses a level with that feature, also those that are down or cut off. */
+    boolean allNodesAllow(Feature feature) {
+        boolean all = true;
+        for (int machine = 1; machine < levels.length; machine++) {
+            SimProcess process = cluster.process(machine);
+            if (process != null && levels[machine] < feature.level()) {
+                levels[machine] = process.core().shards().stream()
+                        .mapToInt(shard -> shard.replica().node().ring().state().level())
+                        .min()
+                        .orElseThrow();
+            }
+            all &= levels[machine] >= feature.level() || process == null && !ring.isActive(machine);
+        }
+        return all;
+    }
+
+    void sent(SimMessage message) {
+        PeerRequest request = message.request();
+        if (!message.isRequest()) {
+            return;
+        }
+        if (request instanceof PeerRequest.AcceptRing accept) {
+            accept.ring().active().forEach(member -> supports(member.id().number(), accept.ring()));
+        }
+        boolean ofOffers = request instanceof PeerRequest.Offer
+                || request instanceof PeerRequest.FindCall
+                || request instanceof PeerRequest.Replicate named && named.call() != PeerRequest.Replicate.NO_CALL
+                || request instanceof PeerRequest.ForwardWrite aged
+                        && aged.command().callAgeMillis() != 0;
+        if (ofOffers && !ring.latest().allows(Feature.OFFERS)) {
+            violated(message.from() + " sent " + request + " below the level of offers");
+        }
+    }
+
+    void committing(int machine) {
+        if (ring.isActive(machine)) {
+            supports(machine, ring.latest());
+        }
+    }
+
+    private void supports(int machine, RingState state) {
+        if (cluster.machine(machine).supportedLevel() < state.level()) {
+            violated("ring " + state.version() + " has level " + state.level() + ", which n" + machine
+                    + " does not support");
+        }
+    }
+
+    private void violated(String text) {
+        findings.violated("U1", "", text);
+    }
+}
