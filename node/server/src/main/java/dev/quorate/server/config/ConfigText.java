@@ -321,6 +321,9 @@ public final class ConfigText {
         line("  reservePercent: " + storage.diskReservePercent());
         line("  reads: " + YamlSection.writtenAs(storage.reads()));
         line("  readThreads: " + storage.readThreads());
+        if (storage.migrateTo() != 0) {
+            line("  migrateTo: " + storage.migrateTo());
+        }
     }
 
     private void replication(ReplicationConfig replication) {

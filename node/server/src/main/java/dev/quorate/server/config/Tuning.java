@@ -47,6 +47,7 @@ public final class Tuning {
         int reservePercent = section.integer("reservePercent", defaults.diskReservePercent(), 0, 90);
         StorageConfig.ReadMode reads = section.choice("reads", defaults.reads(), StorageConfig.ReadMode.class);
         int readThreads = section.integer("readThreads", defaults.readThreads(), 1, 64);
+        int migrateTo = section.integer("migrateTo", defaults.migrateTo(), 0, 255);
         section.end();
         try {
             return new StorageConfig(
@@ -60,7 +61,8 @@ public final class Tuning {
                     reservePercent,
                     reads,
                     readThreads,
-                    defaults.closeTimeout());
+                    defaults.closeTimeout(),
+                    migrateTo);
         } catch (IllegalArgumentException contradiction) {
             section.problem("dir", "storage: " + contradiction.getMessage());
             return defaults;

@@ -19,6 +19,7 @@ import java.time.Duration;
  * @param reads where the data files are read
  * @param readThreads the most in the pool that reads them when the loop should not
  * @param closeTimeout how long an orderly end may flush
+ * @param migrateTo permits the migration of data below the oldest level if it is the latest level; any other number has no effect
  */
 public record StorageConfig(
         Path directory,
@@ -31,7 +32,8 @@ public record StorageConfig(
         int diskReservePercent,
         ReadMode reads,
         int readThreads,
-        Duration closeTimeout) {
+        Duration closeTimeout,
+        int migrateTo) {
 
     /** Which thread reads the data files. */
     public enum ReadMode {
@@ -78,7 +80,8 @@ public record StorageConfig(
                 5,
                 ReadMode.AUTO,
                 64,
-                Duration.ofSeconds(30));
+                Duration.ofSeconds(30),
+                0);
     }
 
     /** What one batch of changes may take in the log. */

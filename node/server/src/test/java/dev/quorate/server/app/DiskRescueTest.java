@@ -78,7 +78,8 @@ class DiskRescueTest {
                 0,
                 usual.reads(),
                 1,
-                usual.closeTimeout());
+                usual.closeTimeout(),
+                0);
         files = new RescueFiles(data, CLUSTER);
     }
 

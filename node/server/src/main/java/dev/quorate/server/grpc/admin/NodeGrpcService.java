@@ -35,7 +35,6 @@ import dev.quorate.server.grpc.monitoring.VotingProblem;
 import dev.quorate.server.metrics.NodeMetrics;
 import dev.quorate.server.storage.StorageStats;
 import dev.quorate.server.storage.StorageStats.CompactionProgress;
-import dev.quorate.server.storage.StorageStats.ConversionProgress;
 import dev.quorate.server.storage.StorageStats.FileUsage;
 import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.system.NettyEventLoop;
@@ -150,13 +149,6 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setLogBytes(usage.logBytes())
                 .setSpareBytes(usage.spareBytes())
                 .setRuns(usage.runs());
-        ConversionProgress conversion = stored.conversion();
-        if (conversion != null) {
-            response.getConversionBuilder()
-                    .setDoneBytes(conversion.convertedBytes())
-                    .setTotalBytes(conversion.totalBytes())
-                    .setWaitsFor(conversion.waitsFor());
-        }
         CompactionProgress compaction = stored.compaction();
         if (compaction != null) {
             response.getCompactionBuilder()

@@ -97,6 +97,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     private final Checkpoints checkpoints;
     private final Reads.OfLoop reads;
     private final boolean hadSeveralLoops;
+    private final int formatAtStart;
     private final long largestBatchBytes;
     private final AtomicBoolean stopped = new AtomicBoolean();
 
@@ -117,6 +118,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         this.checkpoints = shared.checkpoints;
         this.reads = shared.reads.ofLoop(loop);
         this.hadSeveralLoops = shared.tables.hasSeveralLoops();
+        this.formatAtStart = (int) shared.tables.level();
         this.largestBatchBytes = config.largestBatchBytes();
         this.appender = log.appender(loop, metrics);
         this.memory = memory;
@@ -218,6 +220,11 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             lock.close();
             throw failure;
         }
+    }
+
+    /** The storage format at the start, which a migration may have raised above the level of the ring. From any thread. */
+    public int format() {
+        return formatAtStart;
     }
 
     /** Keeps the threads that read so few that the heap can hold a record of this size for each. */

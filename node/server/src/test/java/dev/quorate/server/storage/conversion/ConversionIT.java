@@ -243,7 +243,8 @@ class ConversionIT {
                 5,
                 StorageConfig.ReadMode.POOL,
                 2,
-                Patience.LIMIT);
+                Patience.LIMIT,
+                0);
         return EngineAccess.open(config, loop, (what, cause) -> fatal.complete(cause), disk);
     }
 

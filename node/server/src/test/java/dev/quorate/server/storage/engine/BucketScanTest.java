@@ -168,6 +168,6 @@ class BucketScanTest {
 
     private static StorageConfig withLargeTables(Path directory) {
         return new StorageConfig(
-                directory, 8 << 20, 2 << 20, 32 << 20, Duration.ofHours(1), 0, 0, 0, ReadMode.POOL, 2, Patience.LIMIT);
+                directory, 8 << 20, 2 << 20, 32 << 20, Duration.ofHours(1), 0, 0, 0, ReadMode.POOL, 2, Patience.LIMIT, 0);
     }
 }

@@ -59,7 +59,7 @@ public final class KilledWriter {
                 0,
                 StorageConfig.ReadMode.AUTO,
                 2,
-                Patience.LIMIT);
+                Patience.LIMIT, 0);
     }
 
     /** Batch {@code number}: one key written or deleted, and the number itself, atomically. */

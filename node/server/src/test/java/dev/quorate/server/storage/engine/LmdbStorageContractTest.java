@@ -88,6 +88,6 @@ class LmdbStorageContractTest {
 
     static StorageConfig small(Path directory, ReadMode reads) {
         return new StorageConfig(
-                directory, 2 << 20, 512 << 10, 2048, Duration.ofMillis(50), 64 << 20, 0, 0, reads, 2, Patience.LIMIT);
+                directory, 2 << 20, 512 << 10, 2048, Duration.ofMillis(50), 64 << 20, 0, 0, reads, 2, Patience.LIMIT, 0);
     }
 }

@@ -338,7 +338,7 @@ class LmdbStorageTest {
                 0,
                 ReadMode.LOOP,
                 2,
-                Patience.LIMIT);
+                Patience.LIMIT, 0);
     }
 
     /** Each read was admitted before its size was known. */
@@ -414,7 +414,7 @@ class LmdbStorageTest {
                 0,
                 ReadMode.POOL,
                 2,
-                Patience.LIMIT);
+                Patience.LIMIT, 0);
         LmdbStorage storage = open(small);
         int keys = 200;
         CompletableFuture<Integer> rounds = new CompletableFuture<>();
@@ -611,7 +611,7 @@ class LmdbStorageTest {
                 0,
                 ReadMode.LOOP,
                 2,
-                Duration.ofMillis(300));
+                Duration.ofMillis(300), 0);
     }
 
     @Test
@@ -699,6 +699,6 @@ class LmdbStorageTest {
                 0,
                 mode,
                 2,
-                Patience.LIMIT);
+                Patience.LIMIT, 0);
     }
 }

@@ -188,7 +188,7 @@ class StorageFullDiskIT {
                 0,
                 ReadMode.LOOP,
                 1,
-                Patience.LIMIT);
+                Patience.LIMIT, 0);
     }
 
     private void fillUpAndMakeRoom(Ballast disk, boolean inRuns) throws IOException, InterruptedException {

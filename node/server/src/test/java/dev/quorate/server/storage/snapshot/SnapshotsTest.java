@@ -335,7 +335,8 @@ class SnapshotsTest {
                 0,
                 StorageConfig.ReadMode.LOOP,
                 1,
-                Patience.LIMIT);
+                Patience.LIMIT,
+                0);
         return EngineAccess.open(config, loop, (what, cause) -> fatal.add(cause), disk);
     }
 
