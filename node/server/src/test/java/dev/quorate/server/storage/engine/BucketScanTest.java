@@ -73,9 +73,9 @@ class BucketScanTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, LOOP, true", "2, POOL, true", "3, LOOP, true", "4, POOL, false"})
+    @CsvSource({"1, LOOP", "2, POOL", "3, LOOP"})
     @Tag("full")
-    void findsTheNewestRecordsOfItsBucketsWhileRunsAreFlushedAndMerged(int seed, ReadMode mode, boolean inRuns) {
+    void findsTheNewestRecordsOfItsBucketsWhileRunsAreFlushedAndMerged(int seed, ReadMode mode) {
         Random random = new Random(seed);
         List<Bytes> keys = new ArrayList<>(List.of(KeyHash.LOWEST.toBytes(), KeyHash.HIGHEST.toBytes()));
         // With the third seed, every other quarter of the first two depths stays empty.
@@ -85,9 +85,7 @@ class BucketScanTest {
         }
         TreeMap<Bytes, Bytes> model = new TreeMap<>();
         try (RealStorageHost host = new RealStorageHost(directory -> LmdbStorageContractTest.small(directory, mode))) {
-            if (inRuns) {
-                host.withRuns();
-            }
+
             for (int round = 0; round < TestSize.of(30, 100); round++) {
                 WriteBatch batch = new WriteBatch();
                 // Some runs have mostly keys of the small buckets, and so no lists.
@@ -146,7 +144,7 @@ class BucketScanTest {
                         Table.DATA,
                         new KeyHash(number * stride, number * stride).toBytes(),
                         number == 7 ? Bytes.owning(damaged) : number % (neighbours / 1000) == 0 ? small : large));
-        try (RealStorageHost host = new RealStorageHost(BucketScanTest::withLargeTables).withRuns()) {
+        try (RealStorageHost host = new RealStorageHost(BucketScanTest::withLargeTables)) {
             RunStore store = host.storage().shared().tables.runs();
             store.replace(
                     List.of(), store.write(RunCursor.of(sorted.iterator()), 0, 1, range -> true, Pace.FULL_SPEED));
@@ -168,6 +166,17 @@ class BucketScanTest {
 
     private static StorageConfig withLargeTables(Path directory) {
         return new StorageConfig(
-                directory, 8 << 20, 2 << 20, 32 << 20, Duration.ofHours(1), 0, 0, 0, ReadMode.POOL, 2, Patience.LIMIT, 0);
+                directory,
+                8 << 20,
+                2 << 20,
+                32 << 20,
+                Duration.ofHours(1),
+                0,
+                0,
+                0,
+                ReadMode.POOL,
+                2,
+                Patience.LIMIT,
+                0);
     }
 }

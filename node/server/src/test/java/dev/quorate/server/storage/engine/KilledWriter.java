@@ -2,6 +2,7 @@ package dev.quorate.server.storage.engine;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
@@ -59,7 +60,8 @@ public final class KilledWriter {
                 0,
                 StorageConfig.ReadMode.AUTO,
                 2,
-                Patience.LIMIT, 0);
+                Patience.LIMIT,
+                0);
     }
 
     /** Batch {@code number}: one key written or deleted, and the number itself, atomically. */
@@ -105,7 +107,7 @@ public final class KilledWriter {
             loop.close();
             return;
         }
-        Bytes format = Bytes.owning(new byte[] {Byte.parseByte(args[1])});
+        Bytes format = Bytes.owning(new byte[] {Feature.LATEST_LEVEL});
         loop.await(loop.<CompletionStage<Storage.Durable>>call(
                 () -> storage.commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, format))));
         @Nullable Bytes last = loop.await(loop.call(() -> storage.get(Table.META, LAST)));

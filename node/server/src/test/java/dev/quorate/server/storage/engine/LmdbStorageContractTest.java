@@ -16,52 +16,40 @@ import org.junit.jupiter.api.Tag;
 class LmdbStorageContractTest {
     private static final int SEEDS = 15;
 
+    abstract static class WithHashesAsKeys extends StorageContractTest {
+        @Override
+        protected Bytes fitted(Bytes key) {
+            return Bytes.owning(Arrays.copyOf(key.unsafeArray(), KeyHash.LENGTH));
+        }
+
+        @Override
+        protected int seeds() {
+            return SEEDS;
+        }
+    }
+
     @Nested
-    @Tag("full")
-    class ReadOnTheLoop extends StorageContractTest {
+    class ReadOnTheLoop extends WithHashesAsKeys {
         @Override
         protected Host newHost() {
             return new RealStorageHost(directory -> small(directory, ReadMode.LOOP));
         }
-
-        @Override
-        protected int seeds() {
-            return SEEDS;
-        }
     }
 
     @Nested
     @Tag("full")
-    class ReadInThePool extends StorageContractTest {
+    class ReadInThePool extends WithHashesAsKeys {
         @Override
         protected Host newHost() {
             return new RealStorageHost(directory -> small(directory, ReadMode.POOL));
         }
-
-        @Override
-        protected int seeds() {
-            return SEEDS;
-        }
     }
 
     @Nested
-    @Tag("full")
-    class OnTheLastOfFourLoops extends StorageContractTest {
+    class OnTheLastOfFourLoops extends WithHashesAsKeys {
         @Override
         protected Host newHost() {
             return new RealStorageHost(directory -> small(directory, ReadMode.POOL), 4);
-        }
-
-        @Override
-        protected int seeds() {
-            return SEEDS / 3;
-        }
-    }
-
-    abstract static class InRuns extends StorageContractTest {
-        @Override
-        protected Bytes fitted(Bytes key) {
-            return Bytes.owning(Arrays.copyOf(key.unsafeArray(), KeyHash.LENGTH));
         }
 
         @Override
@@ -70,24 +58,19 @@ class LmdbStorageContractTest {
         }
     }
 
-    @Nested
-    class InRunsOnTheLoop extends InRuns {
-        @Override
-        protected Host newHost() {
-            return new RealStorageHost(directory -> small(directory, ReadMode.LOOP)).withRuns();
-        }
-    }
-
-    @Nested
-    class InRunsInThePoolOfFourLoops extends InRuns {
-        @Override
-        protected Host newHost() {
-            return new RealStorageHost(directory -> small(directory, ReadMode.POOL), 4).withRuns();
-        }
-    }
-
     static StorageConfig small(Path directory, ReadMode reads) {
         return new StorageConfig(
-                directory, 2 << 20, 512 << 10, 2048, Duration.ofMillis(50), 64 << 20, 0, 0, reads, 2, Patience.LIMIT, 0);
+                directory,
+                2 << 20,
+                512 << 10,
+                2048,
+                Duration.ofMillis(50),
+                64 << 20,
+                0,
+                0,
+                reads,
+                2,
+                Patience.LIMIT,
+                0);
     }
 }

@@ -338,7 +338,8 @@ class LmdbStorageTest {
                 0,
                 ReadMode.LOOP,
                 2,
-                Patience.LIMIT, 0);
+                Patience.LIMIT,
+                0);
     }
 
     /** Each read was admitted before its size was known. */
@@ -357,7 +358,7 @@ class LmdbStorageTest {
         List<CompletionStage<@Nullable Bytes>> reads = loop.call(() -> {
             List<CompletionStage<@Nullable Bytes>> begun = new ArrayList<>();
             for (int i = 0; i < keys; i++) {
-                begun.add(storage.get(Table.DATA, Bytes.utf8("k" + i)));
+                begun.add(storage.get(Table.DATA, hash("k" + i)));
             }
             // While the loop is busy, each of the two threads gets to a value for which there is no room.
             await().until(() -> readersThatWait() == 2);
@@ -392,7 +393,7 @@ class LmdbStorageTest {
     @Test
     void isFlushingFromAFullTableUntilLmdbHasIt() throws IOException, InterruptedException {
         LmdbStorage storage = open(withMemoryTable(4096));
-        WriteBatch filling = WriteBatch.put(Table.DATA, Bytes.utf8("k"), Bytes.owning(new byte[8192]));
+        WriteBatch filling = WriteBatch.put(Table.DATA, hash("k"), Bytes.owning(new byte[8192]));
 
         assertThat(loop.<Boolean>call(() -> storage.commit(filling) != null && storage.isFlushing()))
                 .isTrue();
@@ -414,7 +415,8 @@ class LmdbStorageTest {
                 0,
                 ReadMode.POOL,
                 2,
-                Patience.LIMIT, 0);
+                Patience.LIMIT,
+                0);
         LmdbStorage storage = open(small);
         int keys = 200;
         CompletableFuture<Integer> rounds = new CompletableFuture<>();
@@ -454,8 +456,7 @@ class LmdbStorageTest {
         }
         Bytes value = Bytes.utf8(Integer.toString(round));
         if (key < keys) {
-            storage.commit(WriteBatch.put(Table.DATA, Bytes.utf8("key" + key), value))
-                    .thenRun(() -> {});
+            storage.commit(WriteBatch.put(Table.DATA, hash("key" + key), value)).thenRun(() -> {});
             loop.execute(() -> writeRound(storage, keys, key + 1, left, rounds));
         } else {
             storage.commit(WriteBatch.put(Table.META, Bytes.utf8("round"), value))
@@ -486,20 +487,20 @@ class LmdbStorageTest {
             if (refusal(storage, WriteKind.CLIENT_PUT) != null) {
                 await("puts are taken").until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null);
             }
-            commit(storage, hashed(key), 4000);
+            commit(storage, "key" + key, 4000);
         }
         storage.close();
         assertThat(fatal).isNotDone();
     }
 
-    /** As with a full disk: refused, not fatal, and nothing is lost; the log keeps what LMDB cannot take. */
+    /** As with a full disk: refused, not fatal, and nothing is lost. */
     @Test
     @Tag("full")
     void aFullMapRefusesWritesUntilItIsEnlarged() throws IOException, InterruptedException {
         LmdbStorage storage = open(withMap(2 * MIB));
         int acknowledged = 0;
-        for (; refusal(storage, WriteKind.REPLICA_MERGE) != Pressure.STORAGE_FULL; Thread.onSpinWait()) {
-            if (refusal(storage, WriteKind.REPLICA_MERGE) == null) {
+        for (; refusal(storage, WriteKind.REPLICA_PUT) != Pressure.STORAGE_FULL; Thread.onSpinWait()) {
+            if (refusal(storage, WriteKind.REPLICA_PUT) == null) {
                 commit(storage, "key" + acknowledged, 4000);
                 acknowledged++;
             }
@@ -521,7 +522,7 @@ class LmdbStorageTest {
         assertThat(fatal).isNotDone();
     }
 
-    /** A deletion leaves a small record, so pages empty but stay; a page that holds a third of a record's size is no use to large ones. */
+    /** A deletion leaves a small record, and frees the large one only in a merge. */
     @Test
     @Tag("full")
     void deletionsMakeRoomForPuts() throws IOException, InterruptedException {
@@ -534,7 +535,7 @@ class LmdbStorageTest {
             String shortage = "";
             while (shortage.isEmpty()) {
                 if (refusal(storage, WriteKind.CLIENT_PUT) == null) {
-                    commit(storage, hashed(keys), round.size());
+                    commit(storage, "key" + keys, round.size());
                     keys++;
                 }
                 assertThat(keys).isLessThan(20_000);
@@ -545,58 +546,19 @@ class LmdbStorageTest {
             storage = open(withMap(8 * MIB));
             for (int key = 0; key < keys; key += round.deletedPart()) {
                 assertThat(refusal(storage, WriteKind.CLIENT_DELETE)).isNotEqualTo(Pressure.STORAGE_FULL);
-                commit(storage, hashed(key), 60);
+                commit(storage, "key" + key, 60);
             }
             LmdbStorage emptied = storage;
             await("puts are taken again").until(() -> refusal(emptied, WriteKind.CLIENT_PUT) == null);
             assertThat(loop.<StorageStats>call(storage::stats).shortage()).isEmpty();
-            assertThat(get(storage, hashed(0))).isEqualTo(Bytes.owning(new byte[60]));
+            assertThat(get(storage, "key" + 0)).isEqualTo(Bytes.owning(new byte[60]));
         }
         storage.close();
         assertThat(fatal).isNotDone();
     }
 
-    /** Deletions are flushed after the puts before them. If those do not fit into the map, no deletion ever makes room. */
-    @Test
-    @Tag("full")
-    void aSlowFlusherLetsInNoMorePutsThanTheMapCanTake() throws IOException, InterruptedException {
-        LmdbStorage storage = open(withMap(8 * MIB));
-        SharedStorage shared = storage.shared();
-        int keys = 0;
-        while (shared.room.shortage() == null) {
-            CompletableFuture<Void> busy = new CompletableFuture<>();
-            shared.flusher.betweenFlushes(busy::join);
-            try {
-                while (refusal(storage, WriteKind.CLIENT_PUT) == null) {
-                    commit(storage, hashed(keys++), 2100);
-                }
-            } finally {
-                busy.complete(null);
-            }
-            await("the flushes end, or find no room").until(() -> {
-                storage.flushSoon();
-                return shared.flushedLsn() == shared.log.appendedLsn() || shared.room.isUsedUp();
-            });
-            assertThat(shared.room.isUsedUp())
-                    .as("a flush has found no room for %d keys", keys)
-                    .isFalse();
-            shared.room.look();
-        }
-
-        for (int key = 0; key < keys; key++) {
-            commit(storage, hashed(key), 60);
-        }
-        await("puts are taken again").until(() -> {
-            storage.flushSoon();
-            return refusal(storage, WriteKind.CLIENT_PUT) == null;
-        });
-        storage.close();
-        assertThat(fatal).isNotDone();
-    }
-
-    /** Spread over the table, as keys are. */
-    private static String hashed(int key) {
-        return "%08x".formatted(Integer.reverse(key * 0x9e3779b1));
+    private static Bytes hash(String key) {
+        return ModelledRuns.key(key.hashCode());
     }
 
     private StorageConfig withMap(long mapBytes) {
@@ -611,7 +573,8 @@ class LmdbStorageTest {
                 0,
                 ReadMode.LOOP,
                 2,
-                Duration.ofMillis(300), 0);
+                Duration.ofMillis(300),
+                0);
     }
 
     @Test
@@ -636,7 +599,7 @@ class LmdbStorageTest {
     private static void fillUntilRefused(LmdbStorage storage, WriteKind kind) {
         while (storage.refusal(kind) == null) {
             CompletionStage<Durable> later =
-                    storage.commit(WriteBatch.put(Table.DATA, Bytes.utf8("k"), Bytes.owning(new byte[1000])));
+                    storage.commit(WriteBatch.put(Table.DATA, hash("k"), Bytes.owning(new byte[1000])));
             assertThat(later.toCompletableFuture()).isNotCompletedExceptionally();
         }
     }
@@ -652,19 +615,19 @@ class LmdbStorageTest {
     }
 
     private void commitLater(LmdbStorage storage, String key, int bytes) {
-        CompletionStage<Durable> later = loop.call(
-                () -> storage.commit(WriteBatch.put(Table.DATA, Bytes.utf8(key), Bytes.owning(new byte[bytes]))));
+        CompletionStage<Durable> later =
+                loop.call(() -> storage.commit(WriteBatch.put(Table.DATA, hash(key), Bytes.owning(new byte[bytes]))));
         assertThat(later).isNotNull();
     }
 
     private long commit(LmdbStorage storage, String key, int bytes) {
-        return loop.await(loop.<CompletionStage<Durable>>call(() ->
-                        storage.commit(WriteBatch.put(Table.DATA, Bytes.utf8(key), Bytes.owning(new byte[bytes])))))
+        return loop.await(loop.<CompletionStage<Durable>>call(
+                        () -> storage.commit(WriteBatch.put(Table.DATA, hash(key), Bytes.owning(new byte[bytes])))))
                 .lsn();
     }
 
     private @Nullable Bytes get(LmdbStorage storage, String key) {
-        return loop.await(loop.call(() -> storage.get(Table.DATA, Bytes.utf8(key))));
+        return loop.await(loop.call(() -> storage.get(Table.DATA, hash(key))));
     }
 
     private @Nullable Pressure refusal(LmdbStorage storage, WriteKind kind) {
@@ -672,7 +635,10 @@ class LmdbStorageTest {
     }
 
     private LmdbStorage open(StorageConfig config) throws IOException {
-        return LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
+        LmdbStorage storage =
+                LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
+        storage.allowRuns();
+        return storage;
     }
 
     private StorageConfig config() {
@@ -699,6 +665,7 @@ class LmdbStorageTest {
                 0,
                 mode,
                 2,
-                Patience.LIMIT, 0);
+                Patience.LIMIT,
+                0);
     }
 }

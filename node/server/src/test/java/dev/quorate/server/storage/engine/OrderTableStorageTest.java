@@ -237,7 +237,8 @@ class OrderTableStorageTest {
                 0,
                 StorageConfig.ReadMode.LOOP,
                 1,
-                Patience.LIMIT, 0);
+                Patience.LIMIT,
+                0);
         storage = EngineAccess.open(config, loop, (what, cause) -> fatal.complete(cause), disk);
     }
 

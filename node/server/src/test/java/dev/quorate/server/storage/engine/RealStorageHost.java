@@ -1,7 +1,5 @@
 package dev.quorate.server.storage.engine;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
@@ -50,16 +48,10 @@ final class RealStorageHost implements StorageContractTest.Host {
         } catch (IOException failure) {
             throw new AssertionError(failure);
         }
-    }
-
-    /** Raises the format to that of runs, and leaves all tables empty. */
-    RealStorageHost withRuns() {
-        commit(WriteBatch.put(
-                Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) Feature.RUNS.level()})));
+        // Raises the format, and leaves all tables empty.
+        commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {Feature.LATEST_LEVEL})));
         restart();
         commit(new WriteBatch().andDelete(Table.META, Storage.FORMAT_ENTRY));
-        assertThat(storage().shared().tables.usesRuns()).isTrue();
-        return this;
     }
 
     void commit(WriteBatch batch) {
@@ -74,6 +66,7 @@ final class RealStorageHost implements StorageContractTest.Host {
     static List<LmdbStorage> open(StorageConfig config, List<TestLoop> loops, FatalErrors fatal) throws IOException {
         TestLoop first = loops.get(0);
         LmdbStorage opened = LmdbStorage.open(config, first, new SilentMetrics(), fatal);
+
         List<LmdbStorage> all = new ArrayList<>(List.of(opened));
         loops.stream().skip(1).forEach(other -> all.add(opened.ofAnotherLoop(other, new SilentMetrics())));
         if (loops.size() > 1) {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
@@ -13,7 +12,6 @@ import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.storage.StorageConfig.ReadMode;
 import dev.quorate.server.storage.memtable.MemoryTables;
 import dev.quorate.server.storage.runs.MergePolicy;
-import dev.quorate.server.storage.runs.RunFolder;
 import dev.quorate.server.storage.runs.RunStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,23 +31,8 @@ class RunStorageTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
-    void belowTheLevelOfRunsRecordsGoIntoTheTree() {
-        try (RealStorageHost host = host(ReadMode.LOOP)) {
-            host.commit(WriteBatch.put(Table.DATA, anyHash(), RECORD)
-                    .andPut(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) (Feature.RUNS.level() - 1)
-                    })));
-            host.restart();
-
-            SharedStorage shared = host.storage().shared();
-            assertThat(shared.tables.usesRuns()).isFalse();
-            assertThat(shared.config.directory().resolve("lmdb").resolve(RunFolder.NAME))
-                    .doesNotExist();
-        }
-    }
-
-    @Test
     void writesAreRefusedWhileTheRootIsFullAndTakenAgainAfterAMerge() throws InterruptedException {
-        try (RealStorageHost host = host(ReadMode.LOOP).withRuns()) {
+        try (RealStorageHost host = host(ReadMode.LOOP)) {
             SharedStorage shared = host.storage().shared();
             RunStore runs = shared.tables.runs();
             List<Bytes> written = new ArrayList<>();
@@ -76,7 +59,7 @@ class RunStorageTest {
 
     @Test
     void beyondMemoryOnlyAbsentKeysAreAnsweredOnTheLoop() {
-        try (RealStorageHost host = host(ReadMode.POOL).withRuns()) {
+        try (RealStorageHost host = host(ReadMode.POOL)) {
             Bytes present = anyHash();
             host.commit(WriteBatch.put(Table.DATA, present, RECORD));
             host.restart();
@@ -89,7 +72,7 @@ class RunStorageTest {
 
     @Test
     void runsCountAsWarmOnlyAfterTheyWereRead() {
-        try (RealStorageHost host = host(ReadMode.AUTO).withRuns()) {
+        try (RealStorageHost host = host(ReadMode.AUTO)) {
             Bytes present = anyHash();
             host.commit(WriteBatch.put(Table.DATA, present, RECORD));
             host.restart();
@@ -107,7 +90,7 @@ class RunStorageTest {
 
     @Test
     void evictedRunsAreReadAgainAfterARest() {
-        try (RealStorageHost host = host(ReadMode.AUTO).withRuns()) {
+        try (RealStorageHost host = host(ReadMode.AUTO)) {
             host.commit(WriteBatch.put(Table.DATA, anyHash(), RECORD));
             host.restart();
             CacheWarmer warmer = new CacheWarmer(host.storage().shared().tables.runs(), 0);

@@ -95,7 +95,7 @@ class SeveralLoopsStorageTest {
             }
             return;
         }
-        Bytes key = Bytes.utf8(name + number);
+        Bytes key = Bytes.utf8("%-16s".formatted(name + number));
         storage.commit(counted(key, loop)).thenRun(() -> {
             acknowledged.add(key);
             enough.countDown();
@@ -118,7 +118,7 @@ class SeveralLoopsStorageTest {
         long taken = loops.get(0)
                 .call(() -> IntStream.range(0, 5_000)
                         .takeWhile(number -> first.refusal(WriteKind.REPLICA_MERGE) == null)
-                        .mapToObj(number -> first.commit(counted(Bytes.utf8("k" + number), 0)))
+                        .mapToObj(number -> first.commit(counted(ModelledRuns.key(number), 0)))
                         .toList()
                         .size());
         released.complete(null);

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.OrderChecksum;
-import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.Durable;
 import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Storage.KeyRange;
@@ -36,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A small file system fills up: nothing is lost, nothing dies, and it goes on once there is room. Needs root, to mount it. */
 class StorageFullDiskIT {
@@ -55,12 +51,11 @@ class StorageFullDiskIT {
         loop.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void fullDiskRefusesWritesUntilThereIsRoom(boolean inRuns) throws IOException, InterruptedException {
+    @Test
+    void fullDiskRefusesWritesUntilThereIsRoom() throws IOException, InterruptedException {
         try (Ballast disk = Ballast.onNewDisk(temporary.resolve("small-disk"), 48)) {
             disk.leave(18 * MIB);
-            fillUpAndMakeRoom(disk, inRuns);
+            fillUpAndMakeRoom(disk);
         }
     }
 
@@ -69,7 +64,7 @@ class StorageFullDiskIT {
     void deletionsMakeRoomOnADiskWithoutAnyFreeSpace() throws IOException, InterruptedException {
         try (Ballast disk = Ballast.onNewDisk(temporary.resolve("small-disk"), 48)) {
             StorageConfig config = config(disk.mount(), 0, MIB);
-            LmdbStorage filled = open(config, true);
+            LmdbStorage filled = open(config);
             write(filled, WriteKind.CLIENT_PUT, 1000, 4000);
             filled.compact();
             await().until(() -> stats(filled).compaction() == null);
@@ -101,7 +96,7 @@ class StorageFullDiskIT {
         int keys = 4000;
         try (Ballast disk = Ballast.onNewDisk(temporary.resolve("small-disk"), 48)) {
             StorageConfig config = config(disk.mount(), 0, 0);
-            LmdbStorage filled = open(config, true);
+            LmdbStorage filled = open(config);
             changeGroups(filled, WriteKind.CLIENT_PUT, IntStream.range(0, keys));
             filled.compact();
             await().until(() -> stats(filled).compaction() == null);
@@ -166,7 +161,7 @@ class StorageFullDiskIT {
 
     @Test
     void theMapLimitsTheSumOfTheRuns() throws IOException, InterruptedException {
-        LmdbStorage storage = open(config(temporary, 4 * MIB, 0), true);
+        LmdbStorage storage = open(config(temporary, 4 * MIB, 0));
         write(storage, WriteKind.REPLICA_MERGE, 500, 9000);
         await().until(() -> refusal(storage, WriteKind.REPLICA_PUT) == Pressure.STORAGE_FULL);
         assertThat(stats(storage).shortage()).contains("of the 4 MiB of storage.map are in use");
@@ -188,12 +183,13 @@ class StorageFullDiskIT {
                 0,
                 ReadMode.LOOP,
                 1,
-                Patience.LIMIT, 0);
+                Patience.LIMIT,
+                0);
     }
 
-    private void fillUpAndMakeRoom(Ballast disk, boolean inRuns) throws IOException, InterruptedException {
+    private void fillUpAndMakeRoom(Ballast disk) throws IOException, InterruptedException {
         StorageConfig config = config(disk.mount(), 0, 0);
-        LmdbStorage storage = open(config, inRuns);
+        LmdbStorage storage = open(config);
         int acknowledged = 0;
         long deadline = System.nanoTime() + Patience.LIMIT.toNanos();
         // A merge may make a little room at any moment, so the refusal is not asked for twice.
@@ -208,7 +204,7 @@ class StorageFullDiskIT {
                 acknowledged++;
             }
         }
-        assertThat(storage.shared().tables.usesRuns()).isEqualTo(inRuns);
+
         assertThat(acknowledged).isGreaterThan(1000);
         for (int i = 0; i < acknowledged; i++) {
             assertThat(get(storage, "key" + i))
@@ -265,15 +261,10 @@ class StorageFullDiskIT {
         return loop.<@Nullable Pressure>call(() -> storage.refusal(kind));
     }
 
-    private LmdbStorage open(StorageConfig config, boolean inRuns) throws IOException {
-        LmdbStorage storage = open(config);
-        Bytes level = Bytes.owning(new byte[] {(byte) (Feature.RUNS.level() - (inRuns ? 0 : 1))});
-        loop.await(loop.<CompletionStage<Durable>>call(
-                () -> storage.commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, level))));
-        return storage;
-    }
-
     private LmdbStorage open(StorageConfig config) throws IOException {
-        return LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
+        LmdbStorage storage =
+                LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
+        storage.allowRuns();
+        return storage;
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.server.storage.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.ScanBudget;
@@ -28,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A real process is killed while it writes, over and over on one directory; each time the tables equal the replay of a prefix of its batches that
@@ -49,18 +46,14 @@ class StorageKillIT {
     @TempDir
     Path logs;
 
-    private int format = Feature.LATEST_LEVEL;
-
     /** Into the test's report. A child that inherited the stream would write past it, to the console. */
     @AfterEach
     void printTheLogOfTheWriters() throws IOException {
         System.out.print(Files.readString(logs.resolve("writer.log")));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Feature.FIRST_LEVEL, Feature.LATEST_LEVEL})
-    void killNeverLosesAnAcknowledgedBatch(int storageFormat) throws IOException, InterruptedException {
-        format = storageFormat;
+    @Test
+    void killNeverLosesAnAcknowledgedBatch() throws IOException, InterruptedException {
         SplittableRandom random = new SplittableRandom(SEED);
         long acknowledged = 0;
         for (int round = 1; round <= ROUNDS; round++) {
@@ -169,8 +162,7 @@ class StorageKillIT {
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 KilledWriter.class.getName(),
-                directory.toString(),
-                Integer.toString(format)));
+                directory.toString()));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         logs.resolve("writer.log").toFile()))
