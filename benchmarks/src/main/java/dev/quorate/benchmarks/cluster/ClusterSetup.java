@@ -5,7 +5,6 @@ import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.files.FileMode;
 import java.io.IOException;
@@ -43,9 +42,7 @@ final class ClusterSetup {
 
     /** Call when all nodes run. */
     void complete(ClusterFile.Node asked) throws IOException, InterruptedException {
-        if (shape.level() > Feature.FIRST_LEVEL) {
-            kvctl(asked, "cluster", "upgrade", "--yes");
-        }
+        kvctl(asked, "cluster", "upgrade", "--yes");
         if (shape.tls()) {
             kvctl(asked, "cluster", "secure", "--yes");
             kvctl(asked, "user", "rm", "anonymous");
@@ -68,7 +65,7 @@ final class ClusterSetup {
                         "nothing was measured, because 'kvctl " + String.join(" ", arguments) + "' failed for "
                                 + PATIENCE.toSeconds() + " s: "
                                 + run.err(),
-                        "try again, or measure without this step: --first-level");
+                        "try again when the machine is less busy");
             }
             Thread.sleep(PAUSE_MILLIS);
         }

@@ -1,7 +1,6 @@
 package dev.quorate.benchmarks.cluster;
 
 import com.google.gson.JsonObject;
-import dev.quorate.core.ring.Feature;
 
 /**
  * The properties of a cluster that change its figures most. Every report states them.
@@ -16,20 +15,6 @@ public record ClusterShape(int level, boolean tls, int loops) {
 
     public ClusterShape withLoops(int number) {
         return new ClusterShape(level, tls, number);
-    }
-
-    /** The first level has no users, and cannot require TLS. */
-    ClusterShape atFirstLevel() {
-        return new ClusterShape(Feature.FIRST_LEVEL, false, loops);
-    }
-
-    /**
-     * The nearest shape that another build has too. An upgrade always goes to the latest level of a build, so each runs at its own. A build that cannot require TLS
-     * is met at the first level.
-     */
-    ClusterShape sharedWith(int theirLatestLevel, int theirLoops) {
-        return (theirLatestLevel >= Feature.SECURITY.level() ? this : atFirstLevel())
-                .withLoops(Math.min(loops, theirLoops));
     }
 
     public String text() {

@@ -50,11 +50,6 @@ public abstract class OwnNodesCommand extends KvctlCommand {
     private boolean plaintext;
 
     @Option(
-            names = "--first-level",
-            description = "Leave the cluster at level 1, in plaintext. Default: the latest level.")
-    private boolean firstLevel;
-
-    @Option(
             names = "--node-loops",
             paramLabel = "NUMBER",
             description = "Event loops of each node. Default: QUORATE_LOOPS if it is a number, else 2.")
@@ -69,8 +64,7 @@ public abstract class OwnNodesCommand extends KvctlCommand {
         int loops = nodeLoops == null ? usual : nodeLoops;
         CommandFailure.require(
                 loops >= 1 && loops <= MOST_LOOPS, "--node-loops must be 1 to " + MOST_LOOPS + ", not " + loops);
-        ClusterShape latest = new ClusterShape(Feature.LATEST_LEVEL, !plaintext, loops);
-        return firstLevel ? latest.atFirstLevel() : latest;
+        return new ClusterShape(Feature.LATEST_LEVEL, !plaintext, loops);
     }
 
     /** @param usual the name of the folder, if none was given */
@@ -169,21 +163,6 @@ public abstract class OwnNodesCommand extends KvctlCommand {
         return theirs;
     }
 
-    /** Asks a node of the other build, which runs in that folder for a moment, what it supports. */
-    protected final ClusterShape shapeSharedWith(Path theirLauncher, Path folder)
-            throws IOException, InterruptedException {
-        ClusterShape wanted = shape();
-        try (RunningCluster probe = prepare(folder, 1, wanted.atFirstLevel(), theirLauncher)) {
-            probe.startEmpty();
-            ClusterShape shared =
-                    wanted.sharedWith(probe.latestLevel(), probe.shape().loops());
-            if (!shared.equals(wanted)) {
-                say("the other build cannot run with " + wanted.text() + "; both get " + shared.text());
-            }
-            return shared;
-        }
-    }
-
     /** The SDK, for the default bucket. */
     protected final Target pipeline(RunningCluster cluster, int valueSize, boolean missingIsFailure) {
         byte[] value = LoadOptions.value(valueSize);
@@ -221,8 +200,6 @@ public abstract class OwnNodesCommand extends KvctlCommand {
     protected final void requireGroups(String option, long least, long given) {
         CommandFailure.require(
                 given >= least && given <= KeyGroups.MOST, option + " must be " + least + " to " + KeyGroups.MOST);
-        CommandFailure.require(
-                shape().level() >= Feature.GROUPS.level(), option + " needs the latest level: leave out --first-level");
     }
 
     protected final void fill(Target target, long keys) throws InterruptedException {

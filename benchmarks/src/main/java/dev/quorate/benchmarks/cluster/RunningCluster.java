@@ -20,7 +20,6 @@ import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.snapshot.SnapshotParts;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,16 +137,10 @@ public final class RunningCluster implements AutoCloseable {
         }
     }
 
-    /** The level and the loops are those that the nodes report. Releases that have neither report 0. */
+    /** The level and the loops are those that the nodes report. */
     ClusterShape shape() {
         int loops = (int) metrics().sum("loops") / nodes().size();
-        return new ClusterShape(
-                Math.max(Feature.FIRST_LEVEL, ring().getLevel()), Files.exists(folder.token()), Math.max(1, loops));
-    }
-
-    /** The highest level that the build of the nodes supports. */
-    int latestLevel() {
-        return Math.max(Feature.FIRST_LEVEL, ring().getMembers(0).getLevel());
+        return new ClusterShape(ring().getLevel(), Files.exists(folder.token()), loops);
     }
 
     private GetClusterResponse ring() {

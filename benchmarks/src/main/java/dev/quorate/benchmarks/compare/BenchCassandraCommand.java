@@ -73,7 +73,7 @@ public final class BenchCassandraCommand extends OwnNodesCommand {
     private String cassandraHeap = "2g";
 
     @Option(
-            names = {"--partitions", "--groups"},
+            names = "--partitions",
             paramLabel = "NUMBER",
             description = "Compare queries in so many partitions, instead of single keys.")
     private @Nullable Long groups;

@@ -17,7 +17,6 @@ import dev.quorate.benchmarks.load.WriteCall;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.TypeName;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.io.IOException;
@@ -94,9 +93,6 @@ public final class BenchLimpingCommand extends OwnNodesCommand {
     @Override
     protected ExitCode run() throws Exception {
         require(rate >= 1, "--rate must be at least 1, not " + rate);
-        require(
-                shape().level() >= Feature.BUCKET_TYPES.level(),
-                "bucket types need the latest level: leave out --first-level");
         List<DevFault> faults = (given.isEmpty() ? USUAL_FAULTS : given)
                 .stream().map(DevFault::parse).toList();
         List<LimpingRound> rounds;

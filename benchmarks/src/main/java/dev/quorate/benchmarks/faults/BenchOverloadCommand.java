@@ -86,7 +86,7 @@ public final class BenchOverloadCommand extends StressCommand {
     private Duration quiet;
 
     @Option(
-            names = {"--max-in-flight", "--most-in-flight"},
+            names = "--max-in-flight",
             paramLabel = "NUMBER",
             defaultValue = "20000",
             description = "Operations in flight above which the generator drops new ones. Default: ${DEFAULT-VALUE}.")

@@ -23,7 +23,6 @@ import dev.quorate.benchmarks.report.Latencies;
 import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
@@ -99,7 +98,6 @@ public final class BenchChangesCommand extends OwnNodesCommand {
     @Override
     protected ExitCode run() throws Exception {
         require(rounds >= 1 && rate >= 1 && rate <= 100_000, "--rounds must be at least 1, and --rate 1 to 100000");
-        require(shape().level() >= Feature.CHANGES.level(), "a feed needs the latest level: leave out --first-level");
         try (RunningCluster cluster = start(3)) {
             cluster.administer("bucket", "create", FEED, "--changes", "1d");
             List<Measurement> with = new ArrayList<>();

@@ -124,7 +124,7 @@ public final class BenchTlsCommand extends OwnNodesCommand {
         require(rounds >= 1, "--rounds must be at least 1");
         require(valueSize >= 1 && valueSize <= 8192, "--value-size must be 1 to 8192");
         LoadOptions.checkInFlight(inFlight);
-        require(shape().tls(), "this measurement needs TLS: leave out --plaintext and --first-level");
+        require(shape().tls(), "this measurement needs TLS: leave out --plaintext");
         Path folder = directory("tls");
         try (RunningCluster open = start(
                         folder.resolveSibling(folder.getFileName() + "-plaintext"), NODES, shape().withTls(false));

@@ -24,7 +24,6 @@ import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
-import dev.quorate.core.ring.Feature;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,9 +117,6 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
         require(
                 rounds >= 1 && keys >= 10 && warmUp >= 0,
                 "--rounds must be at least 1, --keys at least 10, and --warm-up at least 0");
-        require(
-                shape().level() >= Feature.TRANSACTIONS.level(),
-                "transactions need the latest level: leave out --first-level");
         LoadOptions.checkInFlight(inFlight);
         Path folder = directory("transactions");
         try (EtcdCluster etcd = etcdProgram == null

@@ -26,7 +26,6 @@ import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.TypeName;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.io.IOException;
@@ -67,7 +66,7 @@ public final class BenchTypesCommand extends OwnNodesCommand {
     private long keys = 20_000;
 
     @Option(
-            names = {"--partition-size", "--group-keys"},
+            names = "--partition-size",
             paramLabel = "NUMBER",
             description = "Measure partitions and queries, with so many keys in the large partition.")
     private @Nullable Long groupKeys;
@@ -102,9 +101,6 @@ public final class BenchTypesCommand extends OwnNodesCommand {
         require(
                 rounds >= 1 && keys >= 1 && warmUp >= 0,
                 "--rounds and --keys must be at least 1, and --warm-up at least 0");
-        require(
-                shape().level() >= Feature.BUCKET_TYPES.level(),
-                "bucket types need the latest level: leave out --first-level");
         LoadOptions.checkInFlight(inFlight);
         if (groupKeys != null) {
             return measureGroups(groupKeys);

@@ -122,7 +122,7 @@ public final class BenchJoinCommand extends OwnNodesCommand {
     private long keys = 20_000;
 
     @Option(
-            names = {"--partition-size", "--group-keys"},
+            names = "--partition-size",
             paramLabel = "NUMBER",
             description = "Measure the repair and the move of one partition with so many keys.")
     private @Nullable Long groupKeys;
@@ -227,7 +227,7 @@ public final class BenchJoinCommand extends OwnNodesCommand {
                 hasOption("--warm-up") ? warmUp : warmUp.dividedBy(2),
                 duration,
                 options().timeout());
-        plan.check(shape().level());
+        plan.check();
         DataReport result = new DataReport(this::say);
         try (RunningCluster cluster = start(NODES);
                 AdminConnection admin = admin(cluster)) {

@@ -1,7 +1,6 @@
 package dev.quorate.benchmarks.scaling;
 
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.List;
 
@@ -36,11 +35,9 @@ record DataPlan(
     }
 
     /** Refuses what cannot be measured, before any node starts. */
-    void check(int level) {
+    void check() {
         CommandFailure.require(
                 keys >= FEWEST_KEYS, "--only data needs a --key-count of at least " + FEWEST_KEYS + ", not " + keys);
-        CommandFailure.require(
-                level == Feature.LATEST_LEVEL, "--only data needs the latest level: leave out --first-level");
         CommandFailure.require(
                 phases.contains(Phase.rest) || steps.stream().anyMatch(step -> step != Step.restore),
                 "a restore has no clients: add rest to --phases");

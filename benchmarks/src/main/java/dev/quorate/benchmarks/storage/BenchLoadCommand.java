@@ -24,7 +24,6 @@ import dev.quorate.benchmarks.storage.StorageNode.Until;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
@@ -84,7 +83,7 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     private @Nullable Path other;
 
     @Option(
-            names = {"--partitions", "--groups"},
+            names = "--partitions",
             paramLabel = "NUMBER",
             description = "Compare a bucket with so many partition keys with an ordinary one.")
     private @Nullable Long groups;
@@ -157,7 +156,7 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     }
 
     private ExitCode measureSessions(long minutes) throws IOException, InterruptedException {
-        refuseBeside("--sessions", "--keys", "--versus", "--partitions", "--duration", "--first-level");
+        refuseBeside("--sessions", "--keys", "--versus", "--partitions", "--duration");
         require(
                 minutes >= SessionFigures.FEWEST_MINUTES,
                 "--sessions must be at least " + SessionFigures.FEWEST_MINUTES
@@ -174,7 +173,6 @@ public final class BenchLoadCommand extends OwnNodesCommand {
     }
 
     private void measureAlone() throws IOException, InterruptedException {
-        require(shape().level() >= Feature.SCANS.level(), "scans need a later level: leave out --first-level");
         try (StorageNode node = new StorageNode(start(1), valueSize, options().timeout())) {
             PageCache.requireDrop(node.tables());
             node.cluster().administer("bucket", "create", SMALL_BUCKET);
@@ -201,7 +199,7 @@ public final class BenchLoadCommand extends OwnNodesCommand {
 
     private void compareWith(Path theirLauncher) throws IOException, InterruptedException {
         Path root = directory("load");
-        ClusterShape shape = shapeSharedWith(theirLauncher, root.resolve("other"));
+        ClusterShape shape = shape();
         try (StorageNode ours = new StorageNode(
                         start(root.resolve("this"), 1, shape),
                         valueSize,

@@ -10,7 +10,6 @@ import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.report.Text.Markdown;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
-import dev.quorate.core.ring.Feature;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +83,6 @@ public final class BenchStorageCommand extends OwnNodesCommand {
     @Override
     protected ExitCode run() throws Exception {
         require(percent >= 0.1 && percent <= 100, "--percent must be 0.1 to 100, not " + percent);
-        require(shape().level() >= Feature.RUNS.level(), "sorted runs need the latest level: leave out --first-level");
         for (StorageTrial trial : trials) {
             switch (trial) {
                 case many -> manyKeys();

@@ -17,7 +17,6 @@ import dev.quorate.benchmarks.suite.SuiteCase.Subject;
 import dev.quorate.benchmarks.suite.VersusResult.Row;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.TypeName;
-import dev.quorate.core.ring.Feature;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +53,7 @@ import picocli.CommandLine.Parameters;
             "",
             ColdStartTrial.METHOD,
             "",
-            "Both have the same TLS and event loops, and each has its latest level. If the other build knows no users, both stay at level 1, in plaintext.",
+            "Both have the same TLS and event loops, and each has its latest level.",
             "",
             "Examples:",
             "  kvctl bench versus ../quorate-before --starts 3",
@@ -148,10 +147,7 @@ public final class BenchVersusCommand extends OwnNodesCommand {
             return compareColdStarts(coldStart);
         }
         Path theirs = launcherIn(other);
-        ClusterShape shape = shapeSharedWith(theirs, directory("versus").resolve("other-one"));
-        require(
-                type == TypeName.siblings || shape.level() > Feature.FIRST_LEVEL,
-                "--type " + type + " needs a cluster above level 1; nothing was measured");
+        ClusterShape shape = shape();
         VersusResult result = new VersusResult(cases());
         for (int start = 1; start <= starts; start++) {
             String prefix = "start " + start + "/" + starts + ", ";
@@ -190,7 +186,7 @@ public final class BenchVersusCommand extends OwnNodesCommand {
         ColdStartTrial trial = new ColdStartTrial(duration, given.iterator().next(), starts, this::say);
         Path theirLauncher = launcherIn(other);
         Path root = directory("versus");
-        ClusterShape shape = shapeSharedWith(theirLauncher, root.resolve("other-one"));
+        ClusterShape shape = shape();
         ColdStartTrial.Side ours = freshNodes("This build", root.resolve("three"), shape, launcher());
         trial.warmUpClient(ours);
         return report(

@@ -55,11 +55,6 @@ public final class ClusterWatch implements AutoCloseable {
                                 member.getAdminAddress(),
                                 stubs -> stubs.node().getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance()))
                         .getText();
-                if (!metrics.contains(WORK)) {
-                    throw CommandFailure.precondition(
-                            member.getId() + " runs a release that does not count its work",
-                            "restart all nodes with this release");
-                }
                 double units = NodeMetrics.sum(metrics, WORK) / member.getWeight();
                 done.put(member.getId(), new WorkDone(units, System.nanoTime()));
             }

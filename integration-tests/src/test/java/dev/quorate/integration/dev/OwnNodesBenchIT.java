@@ -114,7 +114,7 @@ final class OwnNodesBenchIT {
     @Test
     void typesMeasuresGroups() throws Exception {
         String report = bench(
-                "types --group-keys=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");
+                "types --partition-size=300 --keys=200 --in-flight=8 --rounds=1 --warm-up=0 --duration=100ms --timeout=30s");
 
         judgeRows(report, " +- ", 4);
     }
