@@ -56,7 +56,7 @@ public final class WriteCall {
     private long lastAttemptNanos;
     private int attempts;
     private boolean ended;
-    private boolean acknowledged;
+    private boolean outcomeIsKnown;
     private boolean lackedMajority;
 
     /** Create it when the first attempt is sent. */
@@ -118,10 +118,16 @@ public final class WriteCall {
         ended = true;
     }
 
+    /** Ends the call, which has written nothing. */
+    public void refused() {
+        end();
+        outcomeIsKnown = true;
+    }
+
     /** Ends the call, and checks I23. */
     public void acknowledged(Report report) {
         end();
-        acknowledged = true;
+        outcomeIsKnown = true;
         if (!isPromised() || terms.kind() == Kind.ADD || report.overwrite() != Overwrite.UNKNOWN) {
             return;
         }
@@ -146,7 +152,7 @@ public final class WriteCall {
 
     /** Whether an owner may have taken an offer of it, which its coordinator has given up. */
     boolean mayBeAnUnansweredOffer() {
-        return isPromised() && !acknowledged;
+        return isPromised() && !outcomeIsKnown;
     }
 
     /** Below level 12, each attempt may be rewritten once. */

@@ -413,6 +413,7 @@ final class MergingClients implements RestorableKey {
                 if (result instanceof Result.Answered<ClientAnswer> done) {
                     acknowledged(done.answer(), attempt);
                 } else if (nothingWritten && attempt == 1) {
+                    call.refused();
                     history.refused(noted);
                 } else if (attempt < MOST_ATTEMPTS) {
                     channel.afterBackoff(() -> send(nextNode(node), attempt + 1));
