@@ -59,6 +59,11 @@ class OfferMistakesTest {
         O14_A_REPETITION_WAITS_FOR_ALL_OWNERS(
                 () -> REPEATED.aRepetitionWhoseFirstAttemptIsLostReplacesTheOldValue(BucketType.LATEST),
                 RepeatedWritesTest.SUCCESS),
+        O14_A_FALLBACK_FORWARDS_THE_REPETITION_OF_ITS_WRITE(
+                () -> PARTITIONED.aFallbackThatHasStoredAWriteAnswersItsRepetition(BucketType.SIBLINGS),
+                OfferWorld.COPIES),
+        O14_A_THIRD_ATTEMPT_OVERLOOKS_THE_SECOND(
+                PARTITIONED::anAddIsNotAcknowledgedWhileACopyFromTheOtherSideMayFollow, PartitionedWritesTest.REFUSAL),
         O15_A_DELETE_IS_STORED_ALONE(
                 () -> PARTITIONED.aDeleteWithoutAMajorityIsRefused(BucketType.SIBLINGS, true),
                 PartitionedWritesTest.REFUSAL),

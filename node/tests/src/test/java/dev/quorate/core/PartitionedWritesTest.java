@@ -198,6 +198,23 @@ class PartitionedWritesTest {
         assertThat(world.values(world.c)).containsExactlyInAnyOrder("old", "new");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"SIBLINGS", "LATEST", "SET"})
+    void aFallbackThatHasStoredAWriteAnswersItsRepetition(BucketType type) {
+        OfferWorld world = sloppy(type);
+        NodeId fallback = world.others.get(0);
+        world.isolate(fallback, world.others.get(1));
+        answer(world.begin(fallback, "new"));
+        world.settle();
+        world.put(world.b, null);
+        world.put(world.b, "paid");
+
+        answer(world.send(fallback, world.attempt(2, "new").withCallAge(25_000)));
+
+        world.assertStoredOnce("new");
+        assertThat(world.values(world.c)).containsExactly("paid");
+    }
+
     /** An add whose window is open now, and follows those of its earlier attempts. */
     private static ClientWrite addInWindow(OfferWorld world, int attempt) {
         world.cluster.pass(Duration.ofMillis(100));
@@ -221,12 +238,12 @@ class PartitionedWritesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SLOPPY, 1, 2", "SLOPPY, 2, 3", "STRICT, 1, 3"})
-    void anAddIsAcknowledgedIfNoSloppyAttemptLiesBetweenItAndTheStoredOne(Mode mode, int stored, int last) {
+    @CsvSource({"SLOPPY, 2", "STRICT, 3"})
+    void anAddIsAcknowledgedIfNoSloppyAttemptLiesBetweenItAndTheStoredOne(Mode mode, int last) {
         OfferWorld world = new OfferWorld(BucketType.SET);
         world.mode = mode;
         world.cluster.pass(Duration.ofSeconds(30));
-        answer(world.send(world.a, addInWindow(world, stored)));
+        answer(world.send(world.a, addInWindow(world, 1)));
 
         answer(world.send(world.b, addInWindow(world, last)));
 

@@ -363,6 +363,11 @@ public final class Coordinator {
         List<NodeId> owners = ownership.owners(key, hash);
         long begunNanos = node.clock().nanos();
         if (!owners.contains(node.self())) {
+            if (writes.hasStoredWithoutOwners(command, hash)) {
+                // The owners would deny the call, and then replace what has followed it (rules.md O14).
+                writes.write(command, hash, timeout, answer);
+                return;
+            }
             WriteCommand forwarded = identified(command);
             if (command.mode() == Mode.STRICT) {
                 forwarder.write(forwarded, hash, owners, timeout, answer);

@@ -130,7 +130,7 @@ final class OfferedWrite implements CallSearch.SearchListener, WriteOffer.OfferL
     public void callStored(VersionedObject record, boolean overwrote) {
         if (mayBeSloppy()
                 && node.table().members().size() > terms.owners().size()
-                && semantics.mayMissLaterCopy(command, record)) {
+                && semantics.mayMissLaterCopy(command)) {
             coordinator.offerMetrics.repetitionsInDoubt().increment();
             // No further attempt could tell more, and no SDK repeats this failure.
             attempt.refused(

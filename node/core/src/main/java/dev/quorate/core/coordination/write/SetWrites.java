@@ -91,10 +91,8 @@ final class SetWrites implements WriteSemantics {
 
     /** An attempt between the found one and this one may wait in hints. Only a second copy could void it, and would undo a removal (rules.md O14). */
     @Override
-    public boolean mayMissLaterCopy(WriteCommand command, VersionedObject found) {
-        long call = callOf(command);
-        int foundAttempt = RepetitionMarks.lastVoidTime(found.context(), call) < 0 ? 1 : 2;
-        return call != Sibling.NO_CALL && !onlyRemoves(command) && command.attempt() > foundAttempt + 1;
+    public boolean mayMissLaterCopy(WriteCommand command) {
+        return command.attempt() > 2 && callOf(command) != Sibling.NO_CALL && !onlyRemoves(command);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
@@ -17,6 +18,8 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
@@ -154,6 +157,26 @@ public final class WriteCoordinator {
                         .begin();
             }
         }
+    }
+
+    /** Whether the command repeats a write that this node has stored as a fallback, and can complete without a second copy. */
+    public boolean hasStoredWithoutOwners(WriteCommand command, KeyHash hash) {
+        if (command.attempt() <= 1
+                || command.requestId().isEmpty()
+                || command.mode() == Mode.STRICT
+                || !node.ring().state().allows(Feature.OFFERS)) {
+            return false;
+        }
+        Bucket bucket = local.keyspace().bucketOf(command.key());
+        WriteSemantics ofBucket = semantics.of(bucket);
+        RequestLedger.KnownWrite known = ledger.find(ledger.idOf(command, hash), local.nowSeconds());
+        return known != null
+                && known.dot() != null
+                && known.overwrite() == Overwrite.UNKNOWN
+                && known.isOf(command)
+                && bucket != null
+                && ofBucket.isOffered(command, bucket.blindWrites())
+                && (known.answer() != null || !ofBucket.rebuildsOnRetry());
     }
 
     /** Answers the question of a repetition that another node coordinates. */

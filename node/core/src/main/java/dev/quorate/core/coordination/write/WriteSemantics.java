@@ -73,8 +73,8 @@ interface WriteSemantics {
         return false;
     }
 
-    /** Whether a sloppy repetition that has found this record cannot rule out a later copy of its call, which could undo the caller's next write. */
-    default boolean mayMissLaterCopy(WriteCommand command, VersionedObject found) {
+    /** Whether a sloppy repetition that has found an earlier attempt cannot rule out a later copy of its call, which could undo the caller's next write. */
+    default boolean mayMissLaterCopy(WriteCommand command) {
         return false;
     }
 
