@@ -3,6 +3,7 @@ package dev.quorate.simulation;
 import dev.quorate.simulation.plan.AbsencePlans;
 import dev.quorate.simulation.plan.DiskRemovalPlans;
 import dev.quorate.simulation.plan.FeedPlans;
+import dev.quorate.simulation.plan.FirstRingPlans;
 import dev.quorate.simulation.plan.GivingUpPlans;
 import dev.quorate.simulation.plan.GroupPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfLinks.class,
             SimCommand.OfLifecycle.class,
             SimCommand.OfRestarts.class,
+            SimCommand.OfFirstRing.class,
             SimCommand.OfGrowth.class,
             SimCommand.OfTypes.class,
             SimCommand.OfChanges.class,
@@ -357,6 +359,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return DiskRemovalPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim first-ring}. */
+    @Command(
+            name = "first-ring",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run clusters of bootstrap files whose founders lose their disks.")
+    static final class OfFirstRing extends SweepCommand {
+        OfFirstRing() {
+            super("sim first-ring", List.of("ring_", "sim_", "tombstones_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return FirstRingPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return FirstRingPlans.plan(seed, mostLoops);
         }
     }
 

@@ -42,7 +42,7 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
     static final long SECOND = 1_000_000_000;
     private static final long MILLI = 1_000_000;
 
-    /** Four founders and a fifth node that may join, with 16 slots. */
+    /** Four founders with bootstrap files and a fifth node that may join, with 16 slots. */
     static OperatedCluster start(long seed, int mostLoops) {
         return start(seed, mostLoops, 4, Tuning.DEFAULTS);
     }
@@ -76,7 +76,8 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
                 Bucket.Repair.ASYNC,
                 1 << 20,
                 4);
-        Deployment deployment = new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.COLLECTING);
+        Deployment deployment = new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.COLLECTING)
+                .fromBootstrapFiles();
         Fleet fleet = Fleet.of(
                 ClusterSpec.of(setup)
                         .withDeployment(deployment)

@@ -94,9 +94,10 @@ class RecoveryTimeTest {
                 write();
                 pass(1);
             }
-            long incomplete = metrics.total("anti_entropy_exchanges_incomplete_total");
             cluster.kill(3);
             pass(1_000);
+            // The kill itself may have cut an exchange.
+            long incomplete = metrics.total("anti_entropy_exchanges_incomplete_total");
             cluster.wipe(3);
             cluster.revive(3);
             long began = world.now();

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param buckets ascending by id
  * @param dropped ascending; these ids are never used again
- * @param droppedFirstVersion the highest first version of a dropped bucket; 0 if there was none. It is kept from level 8 on
+ * @param droppedFirstVersion the highest first version of a dropped bucket; 0 if there was none. A ring of an early release may lack it
  * @param droppedSeparators by id, of the dropped buckets that had one. Their records stay until the sweep, which needs their hashes (groups.md Q9)
- * @param alwaysLocal the ids of the buckets that were created local, from level 10 on, and have never been anything else
+ * @param alwaysLocal the ids of the buckets that were created local and have never been anything else. Those that early releases created are missing
  */
 public record BucketCatalog(
         List<Bucket> buckets,

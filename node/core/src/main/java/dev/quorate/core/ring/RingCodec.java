@@ -20,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  * Decoders throw {@link IllegalArgumentException} for input that no node of this version writes.
  */
 public final class RingCodec {
-    /** For rings of the first level, so that releases without levels read them. */
+    /** Rings of level 1, which only disks still have. */
     private static final int PLAIN = 1;
     /** Adds the level, and {@link RingSections}. */
     private static final int WITH_SECTIONS = 2;
+
+    /** Below this level a ring had no users, and every caller could do everything. */
+    private static final int LEVEL_OF_USERS = 4;
 
     private static final int MAX_NODES = 1 << 20;
     private static final int MAX_MOVES = 1 << 22;
@@ -55,7 +58,7 @@ public final class RingCodec {
                 + state.nodes().size() * 96
                 + table.slots() * table.width()
                 + state.moves().size() * 12);
-        out.varint(format(state));
+        out.varint(WITH_SECTIONS);
         version(out, state.version());
         header(out, state);
         Labels labels = new Labels();
@@ -84,7 +87,29 @@ public final class RingCodec {
         return out.bytes();
     }
 
+    /**
+     * Decodes a ring that a peer has sent. Such a ring is never raised: this node would store it, or write it back to voters that lack its level (rules.md U7).
+     *
+     * @throws LevelTooLowException if its level is below {@link Feature#OLDEST_LEVEL}
+     */
     public static RingState decode(Bytes bytes) {
+        LevelTooLowException.check(levelIn(bytes));
+        return decodeStored(bytes);
+    }
+
+    /** The level that the bytes of a ring name, which may be below {@link Feature#OLDEST_LEVEL}. */
+    public static int levelIn(Bytes bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int format = in.intBetween(PLAIN, WITH_SECTIONS, "format");
+        version(in);
+        return level(in, format);
+    }
+
+    /**
+     * Decodes a ring that any release has stored, and raises a lower level to {@link Feature#OLDEST_LEVEL}. The version stays, and the result depends only on
+     * the bytes, so all nodes get the same ring without a vote (rules.md U5).
+     */
+    public static RingState decodeStored(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.intBetween(PLAIN, WITH_SECTIONS, "format");
         RingVersion version = version(in);
@@ -120,6 +145,10 @@ public final class RingCodec {
             edit.moves.add(move(in));
         }
         end(in, format, edit);
+        if (header.level < LEVEL_OF_USERS) {
+            edit.users = UserCatalog.OPEN;
+        }
+        edit.level = Math.max(header.level, Feature.OLDEST_LEVEL);
         return built(edit);
     }
 
@@ -136,7 +165,7 @@ public final class RingCodec {
             return null;
         }
         ByteWriter out = new ByteWriter(256);
-        out.varint(format(later));
+        out.varint(WITH_SECTIONS);
         header(out, later);
         List<NodeEntry> entries = new ArrayList<>();
         for (NodeEntry entry : later.nodes().values()) {
@@ -182,6 +211,7 @@ public final class RingCodec {
         ByteReader in = new ByteReader(delta.changes());
         int format = in.intBetween(PLAIN, WITH_SECTIONS, "format");
         Header header = header(in, format);
+        LevelTooLowException.check(header.level);
         RingEdit edit = base.edit();
         edit.version = delta.version();
         Labels labels = new Labels();
@@ -280,10 +310,6 @@ public final class RingCodec {
         return new RingVersion(generation, in.between(1, MAX_EPOCH, "epoch"));
     }
 
-    private static int format(RingState state) {
-        return state.level() == Feature.FIRST_LEVEL ? PLAIN : WITH_SECTIONS;
-    }
-
     private static void end(ByteReader in, int format, RingEdit edit) {
         if (format == WITH_SECTIONS) {
             RingSections.read(in, edit);
@@ -291,8 +317,8 @@ public final class RingCodec {
         in.end();
     }
 
-    private static int level(ByteReader in) {
-        int level = in.intBetween(Feature.FIRST_LEVEL + 1, Integer.MAX_VALUE, "level");
+    private static int level(ByteReader in, int format) {
+        int level = format == PLAIN ? 1 : in.intBetween(2, Integer.MAX_VALUE, "level");
         Check.argument(
                 level <= Feature.LATEST_LEVEL,
                 "the cluster was upgraded to level %d, and this release supports only level %d: install a newer one",
@@ -302,9 +328,7 @@ public final class RingCodec {
     }
 
     private static void header(ByteWriter out, RingState state) {
-        if (format(state) == WITH_SECTIONS) {
-            out.varint(state.level());
-        }
+        out.varint(state.level());
         out.varint(state.replicas());
         out.varint(state.nextNodeNumber());
         out.varint(state.nextMoveId());
@@ -321,7 +345,7 @@ public final class RingCodec {
     }
 
     private static Header header(ByteReader in, int format) {
-        int level = format == PLAIN ? Feature.FIRST_LEVEL : level(in);
+        int level = level(in, format);
         int replicas = in.intBetween(1, MAX_WIDTH, "replicas");
         int nextNodeNumber = in.intBetween(1, Integer.MAX_VALUE, "next node number");
         long nextMoveId = in.between(1, Long.MAX_VALUE, "next move id");

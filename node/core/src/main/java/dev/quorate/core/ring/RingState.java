@@ -64,56 +64,13 @@ public final class RingState {
         this.level = edit.level;
         this.linksEver = edit.links;
         this.links = linksEver.stream().filter(ClusterLink::isActive).toList();
-        Check.argument(linksEver.isEmpty() || allows(Feature.LINKS), "a ring of level %d has links", level);
         this.floor = edit.floor;
         this.buckets = edit.buckets;
-        Check.argument(
-                floor == 0 || allows(Feature.FLOOR) && floor < version.packed(),
-                "ring %s of level %d has floor %d",
-                version,
-                level,
-                floor);
-        Check.argument(
-                buckets.equals(BucketCatalog.NONE) || allows(Feature.BUCKETS), "a ring of level %d has buckets", level);
+        Check.argument(floor == 0 || floor < version.packed(), "ring %s has floor %d", version, floor);
         this.users = edit.users;
         this.security = edit.security;
-        Check.argument(users.users().isEmpty() || allows(Feature.USERS), "a ring of level %d has users", level);
-        Check.argument(
-                users.source().equals(UserSource.OWN) || allows(Feature.LINK_CATALOGS),
-                "a ring of level %d follows the users of another",
-                level);
-        Check.argument(
-                allows(Feature.SECURITY)
-                        || (security == Security.PLAINTEXT_ALLOWED
-                                && linksEver.stream()
-                                        .allMatch(link -> link.authority().isEmpty())),
-                "a ring of level %d requires TLS, or has the CA of a link",
-                level);
         this.scaling = edit.scaling;
-        Check.argument(
-                scaling.equals(ScalingSettings.DEFAULTS) || allows(Feature.SCALING),
-                "a ring of level %d has settings for autoscaling",
-                level);
-        Check.argument(
-                allows(Feature.GROUPS) || buckets.separators().isEmpty(), "a ring of level %d has separators", level);
-        Check.argument(
-                allows(Feature.ALWAYS_LOCAL) || buckets.alwaysLocal().isEmpty(),
-                "a ring of level %d notes buckets as always local",
-                level);
-        Check.argument(
-                !allows(Feature.TRANSACTIONS)
-                        || TransactionBuckets.takenIn(buckets).isEmpty(),
-                "a bucket has an id that level %d reserves for transactions",
-                level);
         for (Bucket bucket : buckets.buckets()) {
-            Check.argument(
-                    bucket.type() == BucketType.SIBLINGS || allows(Feature.BUCKET_TYPES),
-                    "a ring of level %d has bucket types",
-                    level);
-            Check.argument(
-                    !bucket.compresses() || allows(Feature.DICTIONARIES), "a ring of level %d has dictionaries", level);
-            Check.argument(
-                    !bucket.local() || allows(Feature.LINK_CATALOGS), "a ring of level %d has local buckets", level);
             Check.argument(
                     bucket.n() <= table.width(),
                     "bucket '%s': n %d exceeds the ring's %d replicas",
@@ -129,11 +86,6 @@ public final class RingState {
                 .filter(NodeEntry::isVacant)
                 .map(NodeEntry::id)
                 .toList();
-        Check.argument(
-                allows(Feature.VACANCIES)
-                        || (vacant.isEmpty() && !scaling.replaces() && replacements.equals(Replacements.NONE)),
-                "a ring of level %d replaces its members",
-                level);
         Check.argument(rowEpochs.length == table.slots(), "%d row epochs, %s", rowEpochs.length, table);
         Check.argument(!voters.isEmpty(), "the ring has no voters");
         for (Move move : moves) {
@@ -144,10 +96,6 @@ public final class RingState {
     }
 
     private void checkGrowth() {
-        Check.argument(
-                allows(Feature.GROWTH) || stagedReplicas.isEmpty() && growth.equals(Growth.NEVER),
-                "a ring of level %d raises its replicas",
-                level);
         Check.argument(
                 growth.formerWidth() <= table.width()
                         && growth.raises().values().stream()
@@ -163,21 +111,21 @@ public final class RingState {
     }
 
     /**
-     * The first state of a cluster. All founding members compute the same one from the same configuration.
+     * The first state of a cluster of bootstrap files, which all founders compute at each start. It has no buckets, since the files may differ in those. Its
+     * owners and voters ignore datacenters in every release, or a cluster that never changed its ring would misplace its keys (rules.md D1).
      *
      * @param replicas wanted per slot; the ring has fewer if there are fewer hosts
      */
     public static RingState genesis(List<NodeEntry> founders, int replicas, int log2Slots) {
-        return RingEdit.genesis(founders, replicas, log2Slots, Feature.FIRST_LEVEL)
-                .build();
+        return RingEdit.genesis(founders, replicas, log2Slots, false).build();
     }
 
     /**
-     * Begins the first state of a cluster that starts at a higher level: set its buckets, users and security, and build it. Until then it allows
-     * plaintext, and has {@link UserCatalog#OPEN} if the level has users.
+     * Begins the first state of a cluster whose ring one node computes: set its buckets, users and security, and build it. Until then it allows
+     * plaintext, and has {@link UserCatalog#OPEN}.
      */
     public static RingEdit founding(List<NodeEntry> founders, int replicas, int log2Slots, int level) {
-        return RingEdit.genesis(founders, replicas, log2Slots, level);
+        return RingEdit.genesis(founders, replicas, log2Slots, true).level(level);
     }
 
     /** The first state of a cluster with the given table, for tests and benchmarks. Its nodes have no addresses. */
@@ -206,7 +154,9 @@ public final class RingState {
             nodes.put(
                     member.id(), new NodeEntry(member, "", "", peerAddress.apply(member.id()), "", NodeStatus.JOINING));
         }
-        return RingEdit.of(table, nodes, table.width(), level).build();
+        RingEdit edit = RingEdit.of(table, nodes, table.width(), true);
+        edit.level = level;
+        return edit.build();
     }
 
     /** Begins a change of this state: {@link RingEdit#build} has the next epoch. */
@@ -258,7 +208,7 @@ public final class RingState {
         if (entry != null) {
             return entry.status();
         }
-        return allows(Feature.SCALING) && id.number() < nextNodeNumber ? NodeStatus.LEFT : null;
+        return id.number() < nextNodeNumber ? NodeStatus.LEFT : null;
     }
 
     /** Whether the node has left, or was removed. */
@@ -269,8 +219,8 @@ public final class RingState {
 
     /** A number that never falls, and grows whenever a node stops being JOINING, becomes vacant, or gets a disk after that (rules.md G9). */
     public int admitted() {
-        int ever = allows(Feature.SCALING) ? nextNodeNumber - 1 : nodes.size();
-        return ever
+        return nextNodeNumber
+                - 1
                 + replacements.diskChanges()
                 - (int) nodes.values().stream()
                         .filter(entry -> entry.status() == NodeStatus.JOINING)
@@ -280,6 +230,11 @@ public final class RingState {
     /** Whether founding files made this cluster: only their nodes have entries without a disk. */
     public boolean isFoundedByFiles() {
         return nodes.values().stream().anyMatch(node -> node.uuid().isEmpty());
+    }
+
+    /** Whether this is a ring of bootstrap files that has not taken over their buckets. Its next change does that, and raises the level (rules.md U6). */
+    public boolean awaitsFirstUpgrade() {
+        return level == Feature.OLDEST_LEVEL && buckets.buckets().isEmpty() && isFoundedByFiles();
     }
 
     /** The entry of the node whose data directory has this uuid. */
@@ -297,10 +252,7 @@ public final class RingState {
     /** Whether another data directory has taken the place of this one. Founding files give a member no uuid, and then any directory will do. */
     public boolean hasReplaced(NodeId id, String uuid) {
         NodeEntry entry = nodes.get(id);
-        return allows(Feature.DISKS)
-                && entry != null
-                && !entry.uuid().isEmpty()
-                && !entry.uuid().equals(uuid);
+        return entry != null && !entry.uuid().isEmpty() && !entry.uuid().equals(uuid);
     }
 
     /**
@@ -309,10 +261,7 @@ public final class RingState {
      */
     public boolean admitsSuccessor(NodeId id) {
         NodeEntry entry = nodes.get(id);
-        return allows(Feature.DISKS)
-                && !version.isFirst()
-                && entry != null
-                && entry.status().mayOwn();
+        return !version.isFirst() && entry != null && entry.status().mayOwn();
     }
 
     /** Whether other nodes gossip with the node and accept its requests. */
@@ -471,12 +420,11 @@ public final class RingState {
         return floor;
     }
 
-    /** {@link BucketCatalog#NONE} below level 3: then those of the configuration count. */
+    /** {@link BucketCatalog#NONE} until the first upgrade; meanwhile those of the configuration count. */
     public BucketCatalog buckets() {
         return buckets;
     }
 
-    /** {@link UserCatalog#NONE} below level 4: then every caller may do everything. */
     public UserCatalog users() {
         return users;
     }

@@ -22,6 +22,17 @@ public sealed interface RingUpdate {
         }
     }
 
+    /** A whole state whose level is below {@link Feature#OLDEST_LEVEL}. Only earlier releases send it, and no node of this one adopts it (rules.md U7). */
+    record BelowOldestLevel(RingVersion version, int level) implements RingUpdate {}
+
+    /** The update that a peer has sent as a whole ring. */
+    static RingUpdate whole(Bytes ring) {
+        int level = RingCodec.levelIn(ring);
+        return level < Feature.OLDEST_LEVEL
+                ? new BelowOldestLevel(RingCodec.decodeStored(ring).version(), level)
+                : new Full(RingCodec.decode(ring));
+    }
+
     /**
      * The difference from one state of the ring to a later one: a few rows, nodes and moves instead of all of them. See
      * {@link RingCodec}.

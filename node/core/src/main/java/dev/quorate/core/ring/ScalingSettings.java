@@ -36,7 +36,7 @@ public record ScalingSettings(
     public static final ScalingSettings DEFAULTS =
             new ScalingSettings(3, 0, 0, 60, Duration.ofMinutes(2), Duration.ofHours(1), 0, 0);
 
-    /** Of a cluster that is founded at a level that allows it. It outlasts a reboot or the repair of a network. */
+    /** Of a cluster that seeds have founded. It outlasts a reboot or the repair of a network. */
     public static final Duration REPLACE_AFTER_OF_NEW_CLUSTERS = Duration.ofHours(2);
 
     /** Settings with which no member is replaced. */

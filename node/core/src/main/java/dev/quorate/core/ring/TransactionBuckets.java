@@ -30,19 +30,18 @@ public final class TransactionBuckets {
         return bucketId > BASE_ID && bucketId <= idFor(Quorums.MAX_REPLICAS);
     }
 
-    /** Ascending by N; empty below the level of transactions. */
+    /** Ascending by N; empty if the cluster has used a reserved id, and so has no transactions (rules.md U8). */
     public static List<Bucket> of(RingState ring) {
-        int widest = ring.allows(Feature.TRANSACTIONS) ? ring.table().width() : 0;
+        int widest = takenIn(ring.buckets()).isEmpty() ? ring.table().width() : 0;
         long generation = Math.min(ring.version().generation(), Bucket.MAX_FIRST_VERSION >> GENERATION_SHIFT);
         return IntStream.rangeClosed(1, widest)
                 .mapToObj(n -> bucket(n, generation << GENERATION_SHIFT))
                 .toList();
     }
 
-    /** Whether {@link #of} may give different buckets for these rings. */
+    /** Whether {@link #of} may give different buckets for two rings that have the same buckets. */
     public static boolean differ(RingState before, RingState now) {
-        return before.level() != now.level()
-                || before.table().width() != now.table().width()
+        return before.table().width() != now.table().width()
                 || before.version().generation() != now.version().generation();
     }
 

@@ -24,7 +24,7 @@ public record UserCatalog(List<User> users, UserSource source) {
     /** Only admin certificates and node certificates are accepted. */
     public static final UserCatalog NONE = new UserCatalog(List.of());
 
-    /** Every caller may do everything, as in a cluster below the level of users. */
+    /** Every caller may do everything. */
     public static final UserCatalog OPEN = new UserCatalog(List.of(User.admin(User.ANONYMOUS)));
 
     /** Of a cluster that manages its users itself. */

@@ -75,7 +75,7 @@ final class Acceptor {
                     if (bytes != null) {
                         accepted = ballot(bytes);
                         byte[] ring = Arrays.copyOfRange(bytes.unsafeArray(), BALLOT_BYTES, bytes.length());
-                        value = RingCodec.decode(Bytes.owning(ring));
+                        value = RingCodec.decodeStored(Bytes.owning(ring));
                     }
                 });
     }

@@ -1,7 +1,6 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -33,7 +32,7 @@ final class Admissions {
             if (known != null) {
                 return again(ring, known, newcomer);
             }
-            NodeEntry former = ring.allows(Feature.DISKS) ? at(ring, newcomer.peerAddress()) : null;
+            NodeEntry former = at(ring, newcomer.peerAddress());
             if (former == null || (former.status().mayOwn() && !former.isVacant() && hasSingleCopies(ring))) {
                 return add(ring, newcomer);
             }
@@ -48,11 +47,8 @@ final class Admissions {
             if (objection == null) {
                 return new Step.To(replaceDisk(ring, newcomer.entry(former.placement(), former.status())));
             }
-            Rejection waits = inUse(former, objection);
             return new Step.Not(
-                    ring.allows(Feature.VACANCIES)
-                            ? waits.with("confirm", "kvctl cluster vacate " + former.id() + " --unsafe")
-                            : waits);
+                    inUse(former, objection).with("confirm", "kvctl cluster vacate " + former.id() + " --unsafe"));
         };
     }
 

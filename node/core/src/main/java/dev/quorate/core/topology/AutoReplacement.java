@@ -2,7 +2,6 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -233,9 +232,6 @@ final class AutoReplacement {
             DiskReports reports,
             Planner planner) {
         return ring -> {
-            if (!ring.allows(Feature.VACANCIES)) {
-                return new Step.Not(Rejection.levelTooLow("A vacant member", Feature.VACANCIES, ring));
-            }
             Rejection unknown = Changes.objection(ring, member, new StagedChange.Replace(null, false));
             if (unknown != null || ring.isVacant(member)) {
                 return unknown == null ? Step.Done.INSTANCE : new Step.Not(unknown);

@@ -1,7 +1,6 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
@@ -27,7 +26,7 @@ final class AutoSplit {
     /** @param runs whether a node that waits to join is there */
     static Change ifNeeded(Predicate<NodeId> runs) {
         return ring -> {
-            if (!ring.scaling().isOn() || !ring.allows(Feature.EVEN_LOOPS)) {
+            if (!ring.scaling().isOn()) {
                 return Step.Done.INSTANCE;
             }
             int present = ring.table().log2Slots();

@@ -3,9 +3,7 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.TransactionBuckets;
@@ -44,15 +42,6 @@ final class BucketChanges {
     /** @param freeId chooses an id that the catalog has never used */
     Change create(Bucket asked, boolean keepsId, ToIntFunction<BucketCatalog> freeId) {
         return change((ring, catalog) -> {
-            if (asked.type() != BucketType.SIBLINGS && !ring.allows(Feature.BUCKET_TYPES)) {
-                return tooLow(
-                        ring,
-                        Feature.BUCKET_TYPES,
-                        "A bucket of the type " + asked.type().text());
-            }
-            if (asked.isGrouped() && !ring.allows(Feature.GROUPS)) {
-                return tooLow(ring, Feature.GROUPS, "A bucket with a separator");
-            }
             Bucket present = catalog.named(asked.name());
             if (present != null) {
                 // The bucket may have got a higher first version than was asked for.
@@ -78,9 +67,6 @@ final class BucketChanges {
                 return refused("a cluster has at most " + MAX_BUCKETS + " buckets, and " + MAX_IDS
                         + " with the dropped ones; use key prefixes instead");
             }
-            if (asked.compresses() && !ring.allows(Feature.DICTIONARIES)) {
-                return tooLow(ring, Feature.DICTIONARIES, "A dictionary");
-            }
             int taken = catalog.buckets().stream()
                     .mapToInt(bucket -> bucket.dictionary().length())
                     .sum();
@@ -101,7 +87,7 @@ final class BucketChanges {
                     .withFeed(ChangeFeed.OFF.withRetention(asked.feed().retentionSeconds(), ring.version(), 0));
             int id = keepsId ? created.id() : freeId.applyAsInt(catalog);
             BucketCatalog after = catalog.with(created.withId(id));
-            return to(ring, catalog, ring.allows(Feature.ALWAYS_LOCAL) ? after.notingAlwaysLocal(List.of(id)) : after);
+            return to(ring, catalog, after.notingAlwaysLocal(List.of(id)));
         });
     }
 
@@ -145,29 +131,15 @@ final class BucketChanges {
                 return unknown(name);
             }
             BucketCatalog after = catalog.without(id);
-            return to(
-                    ring,
-                    catalog,
-                    ring.allows(Feature.DROPPED_VERSIONS) ? VersionRanges.remembering(after, present) : after);
+            return to(ring, catalog, VersionRanges.remembering(after, present));
         });
     }
 
     private Change change(BiFunction<RingState, BucketCatalog, Step> step) {
-        return ring -> ring.allows(Feature.BUCKETS)
-                ? step.apply(ring, ring.buckets().or(configured))
-                : new Step.Not(Rejection.of(Rejection.Reason.LEVEL_TOO_LOW)
-                        .with("needed", Feature.BUCKETS.level())
-                        .with("level", ring.level()));
+        return ring -> step.apply(ring, ring.buckets().or(configured));
     }
 
     private static Step to(RingState ring, BucketCatalog before, BucketCatalog after) {
-        if (!ring.allows(Feature.LINK_CATALOGS) && after.buckets().stream().anyMatch(Bucket::local)) {
-            return tooLow(ring, Feature.LINK_CATALOGS, "A local bucket");
-        }
-        if (!ring.allows(Feature.CHANGES)
-                && after.buckets().stream().anyMatch(bucket -> bucket.feed().isOn())) {
-            return tooLow(ring, Feature.CHANGES, "A change feed");
-        }
         if (after.equals(before)) {
             return Step.Done.INSTANCE;
         }
@@ -178,13 +150,6 @@ final class BucketChanges {
         return ring.moves().stream().anyMatch(move -> move.kind() == Move.MoveKind.RECOVER)
                 ? refused("a dead node is being replaced; wait until 'kvctl cluster transfers' shows none")
                 : new Step.To(ring.edit().buckets(after).build());
-    }
-
-    private static Step tooLow(RingState ring, Feature needed, String subject) {
-        return new Step.Not(Rejection.of(Rejection.Reason.LEVEL_TOO_LOW)
-                .with("feature", subject)
-                .with("needed", needed.level())
-                .with("level", ring.level()));
     }
 
     private static Step unknown(String name) {

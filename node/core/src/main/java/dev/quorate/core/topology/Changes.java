@@ -14,13 +14,11 @@ import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.ring.StagedReplicas;
-import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.topology.Change.Step;
 import dev.quorate.core.topology.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -174,15 +172,6 @@ final class Changes {
             if (ring.level() >= Feature.LATEST_LEVEL) {
                 return Step.Done.INSTANCE;
             }
-            OptionalInt reserved = TransactionBuckets.takenIn(ring.buckets().or(configured));
-            if (reserved.isPresent()) {
-                return new Step.Not(
-                        Rejection.of(Reason.BUCKET_REFUSED)
-                                .with(
-                                        "because",
-                                        "the next level reserves the bucket id " + reserved.getAsInt()
-                                                + ", which this cluster has used; stay at this level, or copy the buckets to a new cluster"));
-            }
             List<NodeId> unreachable = new ArrayList<>();
             List<NodeId> older = new ArrayList<>();
             for (NodeEntry member : ring.active()) {
@@ -193,22 +182,23 @@ final class Changes {
                 }
             }
             return unreachable.isEmpty() && older.isEmpty()
-                    ? new Step.To(ring.edit()
-                            .level(Feature.LATEST_LEVEL)
-                            .buckets(ring.buckets().or(configured))
-                            .build())
+                    ? new Step.To(upgraded(ring, configured))
                     : new Step.Not(Rejection.of(Reason.MEMBERS_NOT_UPGRADED)
                             .with("older", older)
                             .with("unreachable", unreachable));
         };
     }
 
+    static RingState upgraded(RingState ring, List<Bucket> configured) {
+        return ring.edit()
+                .level(Feature.LATEST_LEVEL)
+                .buckets(ring.buckets().or(configured))
+                .build();
+    }
+
     /** @param settings an {@link IllegalArgumentException} refuses the change */
     static Change scaling(UnaryOperator<ScalingSettings> settings) {
         return ring -> {
-            if (!ring.allows(Feature.SCALING)) {
-                return new Step.Not(Rejection.levelTooLow("Autoscaling", Feature.SCALING, ring));
-            }
             ScalingSettings changed;
             try {
                 changed = settings.apply(ring.scaling());
@@ -220,9 +210,6 @@ final class Changes {
             } catch (IllegalArgumentException invalid) {
                 return new Step.Not(
                         Rejection.of(Reason.SETTINGS_REFUSED).with("because", String.valueOf(invalid.getMessage())));
-            }
-            if (changed.replaces() && !ring.allows(Feature.VACANCIES)) {
-                return new Step.Not(Rejection.levelTooLow("The setting replace-after", Feature.VACANCIES, ring));
             }
             return changed.equals(ring.scaling())
                     ? Step.Done.INSTANCE
@@ -353,9 +340,7 @@ final class Changes {
                 }
             }
         }
-        return members.isEmpty()
-                ? List.of()
-                : RingEdit.votersAmong(members, ring.voters(), wanted, ring.allows(Feature.DATACENTERS_APART));
+        return members.isEmpty() ? List.of() : RingEdit.votersAmong(members, ring.voters(), wanted, true);
     }
 
     static boolean isSameSet(List<NodeId> a, List<NodeId> b) {

@@ -2,7 +2,6 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
@@ -27,11 +26,6 @@ final class DatacenterWarnings {
                 .sorted()
                 .toList();
         boolean several = datacenters.size() > 1;
-        if (!draft.ring.allows(Feature.DATACENTERS_APART)) {
-            return several
-                    ? List.of(Warning.of(Concern.DATACENTERS_IGNORED).with("datacenters", datacenters))
-                    : List.of();
-        }
         List<Warning> warnings = new ArrayList<>();
         long crossing = IntStream.range(0, draft.rowsAfter.size())
                 .filter(slot -> changesDatacenter(draft, slot))

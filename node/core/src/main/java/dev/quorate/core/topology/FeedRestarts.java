@@ -3,7 +3,6 @@ package dev.quorate.core.topology;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingVersion;
 import java.time.Duration;
 import java.util.Objects;
@@ -37,10 +36,10 @@ final class FeedRestarts {
                 .toList());
     }
 
-    /** Call when the stored ring is loaded. A founder that goes from the ring of its file straight to one with feeds has lost its disk. */
+    /** Call when the stored ring is loaded. A founder that goes from the ring of its file straight to one with feeds has lost its disk (rules.md U8). */
     void watchForLostDisk() {
         node.ring().onChange((before, now) -> {
-            if (before.version().isFirst() && !before.allows(Feature.CHANGES)) {
+            if (before.version().isFirst() && before.awaitsFirstUpgrade()) {
                 diskLost();
             }
         });

@@ -4,7 +4,6 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.Quorums;
@@ -67,12 +66,7 @@ public final class GrowthChanges {
     }
 
     private static Change staging(Change change) {
-        return ring -> {
-            if (!ring.allows(Feature.GROWTH)) {
-                return new Step.Not(Rejection.levelTooLow("Raising the replicas", Feature.GROWTH, ring));
-            }
-            return ring.growth().isUnderWay() ? new Step.Not(runsAlone()) : change.on(ring);
-        };
+        return ring -> ring.growth().isUnderWay() ? new Step.Not(runsAlone()) : change.on(ring);
     }
 
     private static Step stage(RingState ring, StagedReplicas staged) {

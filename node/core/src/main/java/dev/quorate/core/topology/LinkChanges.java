@@ -2,7 +2,6 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.ring.ClusterLink;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.UserCatalog;
 import dev.quorate.core.ring.UserSource;
@@ -46,14 +45,6 @@ final class LinkChanges {
     }
 
     private static @Nullable String conflictInRing(RingState ring, ClusterLink link) {
-        if (!ring.allows(Feature.LINKS)) {
-            return "links need level " + Feature.LINKS.level() + ", and this cluster has level " + ring.level()
-                    + "; run 'kvctl cluster upgrade'";
-        }
-        if (!link.authority().isEmpty() && !ring.allows(Feature.SECURITY)) {
-            return "the CA of a link needs level " + Feature.SECURITY.level() + ", and this cluster has level "
-                    + ring.level() + "; run 'kvctl cluster upgrade'";
-        }
         List<ClusterLink> others = ring.links().stream()
                 .filter(each -> !each.clusterId().equals(link.clusterId()))
                 .toList();

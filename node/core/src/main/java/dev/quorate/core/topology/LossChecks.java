@@ -3,7 +3,6 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
@@ -174,10 +173,9 @@ final class LossChecks {
     /** Every other member must be known to have all its data. */
     @Nullable
     Objection ofMembers(@Nullable NodeId member) {
-        boolean announcesConditions = ring.allows(Feature.VACANCIES);
         for (NodeId other : othersThan(member)) {
             MemberHealth known = health.apply(other);
-            if (!known.isAlive() || (announcesConditions && known.condition() == Work.NodeCondition.UNKNOWN)) {
+            if (!known.isAlive() || known.condition() == Work.NodeCondition.UNKNOWN) {
                 return new Objection("the state of " + other + " is not known yet", STATUS);
             }
             if (known.condition() == Work.NodeCondition.RECOVERING) {

@@ -8,7 +8,6 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
-import dev.quorate.core.ring.PlacementRules;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -257,19 +256,18 @@ final class PlanDraft {
         takePlaces(wanted);
         SortedSet<NodeId> draining = new TreeSet<>();
         members(NodeStatus.DRAINING).forEach(member -> draining.add(member.id()));
-        PlacementRules rules = PlacementRules.atLevel(ring.level()).keepingSpread(keepsSpread);
         SlotPlan plan;
         try {
             SlotTable start = SlotTable.of(table.epoch(), table.log2Slots(), allMembers(), wanted);
             plan = begins != null || ring.growth().isUnderWay()
-                    ? SlotAllocator.fill(start, owners, down, GrowthPlanning.widthAfter(ring), rules)
+                    ? SlotAllocator.fill(start, owners, down, GrowthPlanning.widthAfter(ring))
                     : SlotAllocator.plan(
                             start,
                             members(NodeStatus.NORMAL, NodeStatus.DRAINING),
                             draining,
                             down,
                             table.width(),
-                            rules);
+                            keepsSpread);
         } catch (IllegalArgumentException contradiction) {
             return impossible(String.valueOf(contradiction.getMessage()));
         }

@@ -2,7 +2,6 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -318,7 +317,7 @@ final class Planner {
                             .distinct()
                             .count()
                     > 1;
-            return (several && ring.allows(Feature.DATACENTERS_APART) ? "datacenters, " : "") + "racks and hosts";
+            return (several ? "datacenters, " : "") + "racks and hosts";
         }
 
         private String othersChanges() {

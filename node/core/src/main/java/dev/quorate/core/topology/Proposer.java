@@ -6,6 +6,7 @@ import dev.quorate.core.peer.Ballot;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -54,6 +55,7 @@ final class Proposer {
     private final NodeId self;
     private final RingKeeper keeper;
     private final Acceptor acceptor;
+    private final List<Bucket> configured;
     private final Deque<QueuedChange> line = new ArrayDeque<>();
     private final Metrics.Counter commits;
     private final Metrics.Counter writtenBack;
@@ -67,7 +69,9 @@ final class Proposer {
     /** The round of the greatest ballot that this node made or received. */
     private long round;
 
-    Proposer(NodeContext context, RingKeeper keeper, Acceptor acceptor) {
+    /** @param configured the buckets that a ring takes over at its first upgrade */
+    Proposer(NodeContext context, RingKeeper keeper, Acceptor acceptor, List<Bucket> configured) {
+        this.configured = List.copyOf(configured);
         this.context = context;
         Metrics metrics = context.metrics();
         this.self = context.self();
@@ -426,6 +430,13 @@ final class Proposer {
 
         /** Applies the change to the state found, which is the committed one. */
         private void make(RingState agreed) {
+            // The other changes see only the buckets of the ring. The agreed ring decides this, and not this node's
+            // own: a founder with an empty disk
+            // would otherwise raise the level of a cluster that may still roll back (rules.md U6).
+            if (agreed.awaitsFirstUpgrade()) {
+                accept(Changes.upgraded(agreed, configured), true);
+                return;
+            }
             Change.Step step = work.change.on(agreed);
             if (step instanceof Change.Step.To to) {
                 // Voters that the change removes do not count in its prepare, so that the others can go on without
@@ -473,7 +484,8 @@ final class Proposer {
             return false;
         }
 
-        private void accept(RingState value, boolean isWriteBack) {
+        /** @param precedesChange whether the value is written back or is the first upgrade, so that the change begins again after it */
+        private void accept(RingState value, boolean precedesChange) {
             phase++;
             accepted.clear();
             // The value needs the majorities that its ballot was prepared with, and those of its own voters.
@@ -486,7 +498,7 @@ final class Proposer {
             for (NodeId voter : voters) {
                 ask(voter, new PeerRequest.AcceptRing(ballot, value), reply -> {
                     if (phase == thisPhase && !over) {
-                        acceptedBy(voter, quorums, value, isWriteBack, reply);
+                        acceptedBy(voter, quorums, value, precedesChange, reply);
                     }
                 });
                 if (phase != thisPhase || over) {
@@ -499,7 +511,7 @@ final class Proposer {
                 NodeId voter,
                 List<RingState> quorums,
                 RingState value,
-                boolean isWriteBack,
+                boolean precedesChange,
                 @Nullable PeerReply reply) {
             outstanding--;
             unable.remove(voter);
@@ -508,7 +520,7 @@ final class Proposer {
                 accepted.add(voter);
                 if (quorums.stream().allMatch(ring -> isQuorum(ring, accepted))) {
                     phase++;
-                    committed(value, isWriteBack);
+                    committed(value, precedesChange);
                     return;
                 }
             } else {
@@ -519,7 +531,7 @@ final class Proposer {
             }
         }
 
-        private void committed(RingState value, boolean isWriteBack) {
+        private void committed(RingState value, boolean precedesChange) {
             commits.increment();
             RingState base = keeper.state();
             storing = true;
@@ -534,7 +546,7 @@ final class Proposer {
                 if (over) {
                     return;
                 }
-                if (!isWriteBack || inDoubt.contains(value)) {
+                if (!precedesChange || inDoubt.contains(value)) {
                     end(new ChangeOutcome.Committed(value));
                 } else {
                     begin();

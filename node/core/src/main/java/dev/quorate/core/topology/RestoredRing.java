@@ -4,7 +4,6 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
@@ -92,7 +91,7 @@ public final class RestoredRing {
         taken.staged().keySet().forEach(edit::unstage);
         BucketCatalog buckets = FeedRestarts.restarted(taken.buckets(), taken.version(), bucket -> true);
         // The restored cluster must reach no other, and must order or give up no machine (rules.md B8).
-        return edit.buckets(VersionRanges.restored(buckets, taken.allows(Feature.DROPPED_VERSIONS), fencing))
+        return edit.buckets(VersionRanges.restored(buckets, fencing))
                 .links(taken.linksEver().stream().map(ClusterLink::removed).toList())
                 .users(taken.users().withSource(UserSource.OWN))
                 .scaling(switchedOff(taken.scaling()))

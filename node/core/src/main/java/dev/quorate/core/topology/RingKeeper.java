@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +85,7 @@ final class RingKeeper {
     private final Metrics.Counter pullsRefused;
     private final List<Consumer<RingVersion>> oldCopyListeners = new ArrayList<>();
     private final FreshDisk fresh;
+    private IntConsumer onLevelTooLow = level -> {};
     private Disk disk = Disk.LOADING;
     private boolean storing;
     private @Nullable RingState next;
@@ -131,8 +133,11 @@ final class RingKeeper {
             if (bytes == null) {
                 return fresh.load();
             }
-            RingState stored = RingCodec.decode(bytes);
+            RingState stored = RingCodec.decodeStored(bytes);
             if (ring.adopt(stored)) {
+                // The ring of the admission may have been raised, and so is no base of changes for a node of the
+                // previous release (rules.md U7).
+                remembered.clear();
                 remember(stored);
             }
             return CompletableFuture.completedFuture(null);
@@ -162,6 +167,10 @@ final class RingKeeper {
 
     void onOldCopy(Consumer<RingVersion> listener) {
         oldCopyListeners.add(listener);
+    }
+
+    void onLevelTooLow(IntConsumer listener) {
+        onLevelTooLow = listener;
     }
 
     /** With the later ring, the disk would look up to date to every peer, also after a restart. A removed node needs that ring to learn of its removal. */
@@ -276,17 +285,14 @@ final class RingKeeper {
     }
 
     static WriteBatch storing(RingState committed) {
-        WriteBatch batch = WriteBatch.put(Table.META, KEY, RingCodec.encode(committed));
-        if (committed.level() > Feature.FIRST_LEVEL) {
-            batch.andPut(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) committed.level()}));
-        }
-        return batch;
+        return WriteBatch.put(Table.META, KEY, RingCodec.encode(committed))
+                .andPut(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) committed.level()}));
     }
 
     static Optional<RingState> storedIn(List<Storage.Entry> meta) {
         return meta.stream()
                 .filter(entry -> entry.key().equals(KEY))
-                .map(entry -> RingCodec.decode(entry.value()))
+                .map(entry -> RingCodec.decodeStored(entry.value()))
                 .findAny();
     }
 
@@ -416,6 +422,12 @@ final class RingKeeper {
                 return;
             }
             adopt(state, then);
+        } else if (update instanceof RingUpdate.BelowOldestLevel low) {
+            pullsFailed.increment();
+            if (disk == Disk.EMPTY && low.version().compareTo(version()) > 0) {
+                onLevelTooLow.accept(low.level());
+            }
+            then.run();
         }
     }
 

@@ -134,8 +134,6 @@ public record RingPlan(
             PAUSED,
             /** More slots would distribute the data more evenly: see split. */
             FEW_SLOTS_PER_NODE,
-            /** Nodes stand in several datacenters, but the ring's level does not yet allow keeping these apart. */
-            DATACENTERS_IGNORED,
             /** A local quorum may miss earlier writes until the replicas have been compared (rules.md D3). */
             REPLICAS_CHANGE_DATACENTER,
             /** A bucket has only the first owners of each row, and in some rows they share a datacenter (rules.md D4). */

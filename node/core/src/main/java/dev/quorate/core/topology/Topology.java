@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -57,7 +58,7 @@ public final class Topology {
         this.context = context;
         this.keeper = new RingKeeper(context);
         this.acceptor = new Acceptor(context.ring(), context.storage(), context.loop(), context.metrics());
-        this.proposer = new Proposer(context, keeper, acceptor);
+        this.proposer = new Proposer(context, keeper, acceptor, buckets);
         this.feedRestarts = new FeedRestarts(context, keeper, proposer);
         this.planner = new Planner(buckets);
         this.configured = List.copyOf(buckets);
@@ -116,15 +117,14 @@ public final class Topology {
         housekeeper.start();
     }
 
-    /** From level 5 on, this node removes their entries whenever it is the leading voter. */
+    /** From now on this node removes their entries whenever it is the leading voter. */
     public void forgetLeftNodesAfter(Duration kept) {
-        context.ring().once(Feature.SCALING, new LeftNodes(context, kept, housekeeper, proposer)::tick);
+        new LeftNodes(context, kept, housekeeper, proposer).tick();
     }
 
-    /** From level 3 on, this node raises the floor whenever it is the leading voter. */
+    /** From now on this node raises the floor whenever it is the leading voter. */
     public void keepFloor(LifecycleConfig config, ToLongFunction<NodeId> announcedRing) {
-        context.ring()
-                .once(Feature.FLOOR, new FloorKeeper(context, config, announcedRing, housekeeper, proposer)::tick);
+        new FloorKeeper(context, config, announcedRing, housekeeper, proposer).tick();
     }
 
     /** The part of this node that gives up members which stay down. Call it once. */
@@ -374,6 +374,19 @@ public final class Topology {
         return Changes.upgrade(this::levelOf, configured).on(state()) instanceof Change.Step.Not not
                 ? not.rejection()
                 : null;
+    }
+
+    /**
+     * From now on this node asks the voters to upgrade a ring that {@linkplain RingState#awaitsFirstUpgrade awaits that}. Call it once. The stage completes after
+     * the first attempt, or at once while a voter is unreachable.
+     */
+    public CompletionStage<Void> beginFirstUpgrade() {
+        return new FirstUpgrade(keeper, proposer, context.timers()).begin();
+    }
+
+    /** The listener receives the level of a ring that this node cannot adopt, if it has an empty disk and so cannot serve without that ring (rules.md U7). */
+    public void onLevelTooLow(IntConsumer listener) {
+        keeper.onLevelTooLow(listener);
     }
 
     /**

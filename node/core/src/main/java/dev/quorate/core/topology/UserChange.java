@@ -4,7 +4,6 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.ring.ClusterLink;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Right;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.Security;
@@ -189,11 +188,6 @@ public final class UserChange {
         if (!next.source().isLinkedCluster()) {
             return;
         }
-        Check.argument(
-                ring.allows(Feature.LINK_CATALOGS),
-                "following users needs level %d, and this cluster has level %d; run 'kvctl cluster upgrade'",
-                Feature.LINK_CATALOGS.level(),
-                ring.level());
         ClusterLink link = ring.links().stream()
                 .filter(next.source()::is)
                 .findFirst()
@@ -246,12 +240,6 @@ public final class UserChange {
     }
 
     private Step step(RingState ring, boolean proposed, boolean adminCertificates) {
-        if (!ring.allows(Feature.USERS)) {
-            return new Step.Not(Rejection.of(Rejection.Reason.LEVEL_TOO_LOW)
-                    .with("feature", requiresTls ? "Requiring TLS" : "A change of users")
-                    .with("needed", Feature.USERS.level())
-                    .with("level", ring.level()));
-        }
         UserCatalog users;
         try {
             users = edit.of(ring.users(), proposed);

@@ -33,7 +33,7 @@ final class VersionRanges {
 
     /**
      * The lowest first version of a new bucket, which may exceed {@link Bucket#MAX_FIRST_VERSION}. Counting a step for each dropped bucket covers
-     * those that were dropped below level 8, unless a restore had placed them higher.
+     * those that an early release has dropped, unless a restore had placed them higher.
      */
     static long nextFirstVersion(BucketCatalog catalog) {
         List<Bucket> present =
@@ -61,10 +61,8 @@ final class VersionRanges {
 
     /**
      * For a cluster that is restored from a snapshot, whose original may have gone on to give out versions (rules.md B7).
-     *
-     * @param remembersDropped whether the ring can also place the buckets that are created later, which the original may have had too
      */
-    static BucketCatalog restored(BucketCatalog catalog, boolean remembersDropped, RestoredRing.Fencing fencing) {
+    static BucketCatalog restored(BucketCatalog catalog, RestoredRing.Fencing fencing) {
         List<Bucket> ascending = catalog.buckets().stream()
                 .filter(VersionRanges::hasVersions)
                 .sorted(Comparator.comparingLong(Bucket::firstVersion))
@@ -85,7 +83,8 @@ final class VersionRanges {
             Bucket bucket = ascending.get(rank);
             raised = raised.with(bucket.withType(bucket.type(), lowest + (STEP * rank)));
         }
-        return remembersDropped ? raised.withDroppedFirstVersion(lowest) : raised;
+        // This also places the buckets that are created later, which the original may have had too.
+        return raised.withDroppedFirstVersion(lowest);
     }
 
     /** Any later ring has a higher base, so a key that starts anew under it repeats no version from that ring. */

@@ -44,7 +44,7 @@ final class LoopAdapters {
     final @Nullable FollowingTransport following;
 
     private final BootSource boots;
-    private final LmdbStorage storage;
+    final LmdbStorage storage;
     private final ZstdCompression compression;
     private boolean disconnected;
 

@@ -58,6 +58,7 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
         this.ring = shard.replica().node().ring();
         this.identity = ClusterIdentity.of(
                 cluster,
+                adapters.storage.format(),
                 shard::boot,
                 isFirst ? core.whole().topology()::mayHoldRecords : () -> mayHoldRecords,
                 ring,

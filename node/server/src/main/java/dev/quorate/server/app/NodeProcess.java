@@ -447,7 +447,9 @@ public final class NodeProcess implements AutoCloseable {
                         && cluster.ring().table().width() == 1);
         onEachLoop(index -> servers.get(index).peers().start());
         runOnLoop(() -> {
-            network.start(servers.stream().map(LoopServer::peers).toList());
+            network.start(
+                    servers.stream().map(LoopServer::peers).toList(),
+                    why -> dismissed.completeExceptionally(new IdentityException(why)));
             core.whole().ring().onChange((before, now) -> {
                 ringLog.changed(before, now);
                 network.ringChanged(before, now);
@@ -481,10 +483,7 @@ public final class NodeProcess implements AutoCloseable {
         requireWelcome(cluster);
         runOnLoop(() -> ringLog.started(core.whole().ring().state()));
         runOnLoop(() -> ringLog.compareBuckets(core.whole().ring().state(), cluster.buckets()));
-        if (settings.origin() instanceof NodeSettings.Founding founding
-                && founding.cluster().startLevel() == NodeSettings.StartLevel.LATEST) {
-            await("raise the level", () -> new FirstUpgrade(core.whole().topology(), loop).begin());
-        }
+        await("raise the level", core.whole().topology()::beginFirstUpgrade);
         await("report its health", health::start);
     }
 
@@ -524,13 +523,16 @@ public final class NodeProcess implements AutoCloseable {
     /**
      * Waits until the cluster has given up this node's disk and lets it return, which may never happen. Then stops this node, sets its data aside, and starts
      * another one in its place.
+     *
+     * @throws IdentityException also if this node has an empty disk, and finds its cluster below the oldest level
      */
     NodeProcess awaitSuccessor() throws IOException, IdentityException, InterruptedException {
         FormerData.Fate fate;
         try {
             fate = dismissed.get();
-        } catch (ExecutionException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (ExecutionException refused) {
+            close();
+            throw (IdentityException) refused.getCause();
         }
         LOG.warn("the cluster no longer wants the data of {}, so the node starts again with an empty disk", self);
         close();

@@ -52,10 +52,17 @@ final class PeerNetwork {
         this.ring = core.whole().ring();
     }
 
-    /** @param started those of all loops */
-    void start(List<LoopPeers> started) {
+    /**
+     * @param started those of all loops
+     * @param onLevelTooLow receives the reason why the process must end, if its disk is empty and the cluster is below the oldest level
+     */
+    void start(List<LoopPeers> started, Consumer<String> onLevelTooLow) {
         byLoop = started;
         core.whole().topology().onOldCopy(this::onOldCopy);
+        core.whole().topology().onLevelTooLow(level -> {
+            stopServing(ClusterIdentity.levelTooLow(level));
+            onLevelTooLow.accept(goneBecause);
+        });
         publishDisk();
         started.get(Loops.FIRST).findMembers();
     }

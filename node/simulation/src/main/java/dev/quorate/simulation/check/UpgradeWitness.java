@@ -11,7 +11,7 @@ import java.util.Arrays;
 
 /**
  * U1: nothing is sent or stored below its level, and the level rises only when all members support it. A machine of the
- * former release runs today's core too, so this witness objects to what that release could not bear.
+ * former release runs today's core too, so this witness objects to what that release could not bear. U6: no change precedes the first upgrade.
  */
 final class UpgradeWitness {
 
@@ -20,12 +20,14 @@ final class UpgradeWitness {
     private final Findings findings;
     // By machine: the level that all loops of its latest process were last seen to use.
     private final int[] levels;
+    private final SimProcess[] seen;
 
     UpgradeWitness(SimCluster cluster, Findings findings) {
         this.ring = cluster.ring();
         this.cluster = cluster;
         this.findings = findings;
         this.levels = new int[cluster.machineCount() + 1];
+        this.seen = new SimProcess[levels.length];
         Arrays.fill(levels, ring.latest().level());
     }
 
@@ -34,7 +36,9 @@ final class UpgradeWitness {
         boolean all = true;
         for (int machine = 1; machine < levels.length; machine++) {
             SimProcess process = cluster.process(machine);
-            if (process != null && levels[machine] < feature.level()) {
+            if (process != null && (process != seen[machine] || levels[machine] < feature.level())) {
+                // A founder with an empty disk is back at the level of its first ring.
+                seen[machine] = process;
                 levels[machine] = process.core().shards().stream()
                         .mapToInt(shard -> shard.replica().node().ring().state().level())
                         .min()
@@ -52,6 +56,12 @@ final class UpgradeWitness {
         }
         if (request instanceof PeerRequest.AcceptRing accept) {
             accept.ring().active().forEach(member -> supports(member.id().number(), accept.ring()));
+            if (accept.ring().awaitsFirstUpgrade()) {
+                findings.violated(
+                        "U6",
+                        "",
+                        message.from() + " proposed ring " + accept.ring().version() + " without buckets");
+            }
         }
         boolean ofOffers = request instanceof PeerRequest.Offer
                 || request instanceof PeerRequest.FindCall

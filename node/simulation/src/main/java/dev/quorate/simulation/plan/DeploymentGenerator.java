@@ -18,6 +18,9 @@ public final class DeploymentGenerator {
     /** Among the plans in which no voter loses its disk; that makes a third of all. */
     private static final double UPGRADES = 0.43;
 
+    /** Among the plans without an upgrade. */
+    private static final double BOOTSTRAP_FILES = 0.15;
+
     private static final double SEVERAL_DATACENTERS = 0.35;
     /** Among the plans that allow it; that makes over a third of all. */
     private static final double COLLECTING = 0.6;
@@ -54,6 +57,9 @@ public final class DeploymentGenerator {
                 upgrades ? addUpgrade() : 0,
                 localPercent,
                 ringMayChange ? addLifecycle() : Deployment.Lifecycle.NONE);
+        if (!upgrades && random.chance(BOOTSTRAP_FILES)) {
+            deployment = deployment.fromBootstrapFiles();
+        }
         return withWorkloads(base.withCluster(
                 base.first().withDeployment(deployment).withFaults(faults).withChanges(changes)));
     }

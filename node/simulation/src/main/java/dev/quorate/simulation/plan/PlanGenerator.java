@@ -110,7 +110,7 @@ public final class PlanGenerator {
     private final @Nullable SimRandom swarm;
     private final @Nullable SimRandom ringChanges;
 
-    private PlanGenerator(long seed, boolean first) {
+    private PlanGenerator(long seed, boolean first, boolean wipesDisks) {
         this.seed = seed;
         this.random = SimRandom.fork(seed, "plan", 0);
         this.first = first;
@@ -131,8 +131,12 @@ public final class PlanGenerator {
         this.minutes = drawn.chance(0.08);
         Set<Fault.Kind> kinds = drawn.chance(0.06) ? CALM : kinds(drawn);
         SimRandom ring = SimRandom.fork(seed, "ring changes", 0);
-        this.ringChanges = ring.chance(RINGS_THAT_CHANGE) ? ring : null;
-        if (ringChanges != null) {
+        this.ringChanges = !wipesDisks && ring.chance(RINGS_THAT_CHANGE) ? ring : null;
+        if (wipesDisks) {
+            kinds = EnumSet.copyOf(kinds);
+            kinds.removeAll(AMNESIA);
+            kinds.add(Fault.Kind.WIPED_DISK);
+        } else if (ringChanges != null) {
             kinds = EnumSet.copyOf(kinds);
             // Voters must not forget their promises, and a node that lost its disk is replaced before it may promise
             // again.
@@ -148,7 +152,12 @@ public final class PlanGenerator {
 
     /** The plan in one datacenter, with one release and without collection. */
     public static Plan basePlan(long seed) {
-        return new PlanGenerator(seed, false).generate();
+        return new PlanGenerator(seed, false, false).generate();
+    }
+
+    /** The same with disks that are wiped, and without changes of the ring. */
+    static Plan withWipedDisks(long seed) {
+        return new PlanGenerator(seed, false, true).generate();
     }
 
     /** The same plan for processes with up to so many event loops, with pauses of single loops if there are several. */
@@ -166,7 +175,7 @@ public final class PlanGenerator {
 
     /** The plans of the first generator: seconds of faults, no lost data, no permanently lost machine. */
     public static Plan firstPlan(long seed) {
-        return new PlanGenerator(seed, true).generate();
+        return new PlanGenerator(seed, true, false).generate();
     }
 
     /** All kinds that are not added later, but at most one of those that lose data of a disk. */

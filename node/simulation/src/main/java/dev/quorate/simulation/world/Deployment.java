@@ -10,9 +10,15 @@ import java.util.List;
  * @param level of the first ring
  * @param formerRelease a bit per machine: these begin with a release that supports no level above {@code level}
  * @param localPercent of the operations ask for a local quorum; below 100
+ * @param bootstrapFiles whether the first ring lacks the buckets, and the nodes upgrade it by themselves
  */
 public record Deployment(
-        List<Integer> datacenters, int level, int formerRelease, int localPercent, Lifecycle lifecycle) {
+        List<Integer> datacenters,
+        int level,
+        int formerRelease,
+        int localPercent,
+        Lifecycle lifecycle,
+        boolean bootstrapFiles) {
     /** Whether records end and are collected during a run. */
     public enum Lifecycle {
         /** Collection takes its real time, so no run lasts until then. */
@@ -35,6 +41,16 @@ public record Deployment(
 
     public Deployment {
         datacenters = List.copyOf(datacenters);
+    }
+
+    /** A cluster whose first ring has its buckets. */
+    public Deployment(List<Integer> datacenters, int level, int formerRelease, int localPercent, Lifecycle lifecycle) {
+        this(datacenters, level, formerRelease, localPercent, lifecycle, false);
+    }
+
+    /** The same machines, which all run this release and begin with the ring of their files. A founder returns to that ring when it loses its disk. */
+    public Deployment fromBootstrapFiles() {
+        return new Deployment(datacenters, Feature.OLDEST_LEVEL, 0, localPercent, lifecycle, true);
     }
 
     public boolean collects() {

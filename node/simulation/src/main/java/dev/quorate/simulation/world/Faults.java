@@ -426,6 +426,9 @@ final class Faults {
             return;
         }
         room.stop(process);
+        if (deployment.bootstrapFiles() && disk.table(Table.META).isEmpty()) {
+            metrics.met("founders_wiped");
+        }
         // A node on an empty disk completes exchanges with all other owners. A node on an old disk may not know that
         // it lacks data, unless the operator or a peer says so (rules.md A7, A21, A25).
         boolean empty = disk.table(Table.META).isEmpty();

@@ -212,6 +212,10 @@ public final class MachineRoom {
         loop.execute(() -> start(core, loop, machine.disk()).whenComplete((ready, failure) -> {
             if (failure != null && !storage.failed()) {
                 world.defect(new IllegalStateException("n" + machine.number() + " does not start", failure));
+            } else if (failure == null && settings.deployment().bootstrapFiles()) {
+                loop.after(
+                        settings.firstUpgradeDelay(machine.random()),
+                        core.whole().topology()::beginFirstUpgrade);
             }
         }));
         NodeAddresses here = machine.addresses();

@@ -10,6 +10,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ScalingSettings;
@@ -78,8 +79,6 @@ public final class NodeSettings {
         this.clusterKey = restore != null && restore.keepsClusterKey()
                 ? restore.original().settings().clusterKey
                 : bytes(world.random("cluster key", 0), 32);
-        this.genesis = restore == null ? genesisRing(spec.tuning().replaceAfter()) : restore.ring();
-        this.mostLoops = Math.min(spec.mostLoops(), genesis.table().slots());
         Bucket first = new Bucket(
                 Bucket.DEFAULT_NAME,
                 1,
@@ -99,6 +98,8 @@ public final class NodeSettings {
                                         .map(bucket -> bucket.within(
                                                 spec.firstReplicas().ring())))
                         .toList();
+        this.genesis = restore == null ? genesisRing(spec.tuning().replaceAfter()) : restore.ring();
+        this.mostLoops = Math.min(spec.mostLoops(), genesis.table().slots());
         this.replication = new ReplicationConfig(
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(30),
@@ -187,6 +188,13 @@ public final class NodeSettings {
         return differ
                 && !deployment.expires()
                 && (deployment.collects() || setup.random("own clocks", 0).chance(0.5));
+    }
+
+    /** How long a process waits before it asks for the first upgrade. In half of the runs that lets clients, collection and faults meet the first ring. */
+    Duration firstUpgradeDelay(SimRandom random) {
+        return setup.random("first upgrade", 0).chance(0.5)
+                ? Duration.ZERO
+                : Duration.ofNanos(random.between(0, setup.chaosNanos()));
     }
 
     /** The number of event loops of a process that starts now. */
@@ -344,6 +352,7 @@ public final class NodeSettings {
                         deployment.level(),
                         node -> disksAreLost ? NewDisks.peerAddress(node.number()) : "")
                 .amend()
+                .buckets(deployment.bootstrapFiles() ? BucketCatalog.NONE : BucketCatalog.NONE.or(buckets))
                 .scaling(ScalingSettings.DEFAULTS.withReplaceAfter(replaceAfter))
                 .build();
     }

@@ -73,7 +73,7 @@ public enum Situation {
     RECORD_CLEARED_AWAY("records deleted after their slot was transferred"),
     NODE_REPLACED("nodes removed without their cooperation"),
     DISK_REPLACED("nodes that took the place of their lost disk by joining"),
-    LEVEL_RAISED("clusters of two releases whose level was raised"),
+    LEVEL_RAISED("clusters whose level was raised"),
     LOCAL_QUORUM_ANSWERED("reads and writes answered by a local quorum"),
     ADDRESS_CHANGED("nodes started at another address than before"),
     MOVED_TOGETHER("times that several nodes changed their addresses at once"),

@@ -7,7 +7,6 @@ import java.util.Random;
 
 /** Members with various labels: even or not, one node per host or several, in one rack or many. */
 final class AnyRing {
-    static final PlacementRules RULES = PlacementRules.atLevel(Feature.LATEST_LEVEL);
 
     private final Random random;
     private final int datacenters;

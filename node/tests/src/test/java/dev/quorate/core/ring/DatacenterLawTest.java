@@ -35,14 +35,14 @@ class DatacenterLawTest {
         int replicas = any.replicas() + 1;
         SlotTable table = SlotAllocator.initial(any.members(), replicas, 6);
         for (int change = 0; change < 3; change++) {
-            table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, AnyRing.RULES)
+            table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas)
                     .table();
             long share = evenShare(table);
             for (int slot = 0; slot < table.slots(); slot++) {
                 assertThat(byDatacenter(table, table.owners(slot)).values()).allMatch(owners -> owners <= share);
             }
         }
-        assertThat(SlotAllocator.plan(table, table.members(), Set.of(), replicas, AnyRing.RULES)
+        assertThat(SlotAllocator.plan(table, table.members(), Set.of(), replicas)
                         .moves())
                 .isEmpty();
     }
@@ -59,8 +59,7 @@ class DatacenterLawTest {
                     .toList();
             Set<String> out = new TreeSet<>();
             Set<String> in = new TreeSet<>();
-            for (var move : SlotAllocator.plan(table, weighted, Set.of(), 5, AnyRing.RULES)
-                    .moves()) {
+            for (var move : SlotAllocator.plan(table, weighted, Set.of(), 5).moves()) {
                 Member from = table.member(move.from());
                 Member to = table.member(move.to());
                 if (!from.sharesDatacenterWith(to)) {
@@ -87,20 +86,16 @@ class DatacenterLawTest {
     }
 
     @Test
-    void fallbacksOfTheOwnersDatacenterComeFirstFromLevelTwo() {
+    void fallbacksOfTheOwnersDatacenterComeFirst() {
         forEachSeed(200, seed -> {
             SlotTable table = SlotAllocator.initial(new AnyRing(seed, 3).members(), 3, 0);
             List<Member> owners = table.owners(0).stream().map(table::member).toList();
             Member failed = owners.get(0);
-            RingState first = RingState.of(table);
-            assertThat(PreferenceList.fallbacks(first, 0, table.width(), failed.id()))
-                    .isEqualTo(PreferenceList.fallbacks(table, 0, failed.id()));
-            List<Boolean> far =
-                    PreferenceList.fallbacks(first.edit().level(2).build(), 0, table.width(), failed.id()).stream()
-                            .map(table::member)
-                            .filter(other -> owners.stream().noneMatch(other::sharesHostWith))
-                            .map(other -> !other.sharesDatacenterWith(failed))
-                            .toList();
+            List<Boolean> far = PreferenceList.fallbacks(RingState.of(table), 0, table.width(), failed.id()).stream()
+                    .map(table::member)
+                    .filter(other -> owners.stream().noneMatch(other::sharesHostWith))
+                    .map(other -> !other.sharesDatacenterWith(failed))
+                    .toList();
             assertThat(far).isSorted();
         });
     }

@@ -29,7 +29,7 @@ final class DownMembersLawTest {
                         .filter(member -> any.random().nextInt(oneIn) == 0)
                         .forEach(member -> down.add(member.id()));
 
-                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), down, replicas, AnyRing.RULES);
+                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), down, replicas, false);
 
                 check(table, plan, down, new FaultDomains(members, replicas, true));
                 table = plan.table();

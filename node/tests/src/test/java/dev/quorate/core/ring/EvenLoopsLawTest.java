@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,13 +71,14 @@ class EvenLoopsLawTest {
             Cluster cluster = new Cluster(seed, 1, 2, 3);
             cluster.scaleTo(10 + cluster.random.nextInt(30));
 
-            assertEven(SlotAllocator.fill(cluster.table, cluster.members, Set.of(), 5, AnyRing.RULES)
+            assertEven(SlotAllocator.fill(cluster.table, cluster.members, Set.of(), 5)
                     .table());
         });
     }
 
     @Test
-    void eachNodeGivesAndGetsAsManySlotsAsAtTheFormerLevel() {
+    @WithMistakes
+    void eachNodeGivesAndGetsAsManySlotsAsWithUnevenLoops() {
         forEachSeed(100, seed -> {
             AnyRing any = new AnyRing(seed, 1 + (int) (seed % 3));
             int replicas = any.replicas();
@@ -85,12 +87,12 @@ class EvenLoopsLawTest {
             for (int step = 0; step < 4; step++) {
                 List<Member> members = any.changed(any.changed(table.members()));
                 Set<NodeId> down = any.random().nextBoolean() ? Set.of(any.anyOf(members)) : Set.of();
-                PlacementRules former = PlacementRules.atLevel(Feature.EVEN_LOOPS.level() - 1);
+                SlotTable before = table;
+                Supplier<SlotPlan> planning =
+                        () -> SlotAllocator.plan(before, members, Set.of(), down, replicas, keepsSpread);
 
-                SlotPlan uneven =
-                        SlotAllocator.plan(table, members, Set.of(), down, replicas, former.keepingSpread(keepsSpread));
-                SlotPlan even = SlotAllocator.plan(
-                        table, members, Set.of(), down, replicas, AnyRing.RULES.keepingSpread(keepsSpread));
+                SlotPlan uneven = Planted.with("C10_LOOPS_ARE_NOT_BALANCED", planning::get);
+                SlotPlan even = planning.get();
 
                 assertThat(movesByNode(even)).isEqualTo(movesByNode(uneven));
                 table = even.table();
@@ -225,8 +227,7 @@ class EvenLoopsLawTest {
             while (table.log2Slots() < SlotAllocator.log2SlotsFor(members, 3)) {
                 table = RingState.of(table).edit().split().build().table();
             }
-            table = SlotAllocator.plan(table, members, Set.of(), 3, AnyRing.RULES)
-                    .table();
+            table = SlotAllocator.plan(table, members, Set.of(), 3).table();
             int spread = (int)
                     Math.min(3, members.stream().map(Member::rack).distinct().count());
             for (int slot = 0; slot < table.slots(); slot++) {

@@ -138,8 +138,9 @@ class RingCodecLawTest {
         for (String end : List.of("7f00", "0100", section + section, section + "7f00")) {
             assertThatThrownBy(() -> decodeHex(plain + end)).as(end).isInstanceOf(IllegalArgumentException.class);
         }
-        String firstLevel = RingCodec.encode(AnyRingState.evenly(3, 3, 3, 2)).hex();
-        assertThatThrownBy(() -> decodeHex(firstLevel + section)).isInstanceOf(IllegalArgumentException.class);
+        Bytes firstLevel = FirstLevelTest.storedAt(1, upgraded())
+                .concat(Bytes.owning(HexFormat.of().parseHex(section)));
+        assertThatThrownBy(() -> RingCodec.decodeStored(firstLevel)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

@@ -34,7 +34,7 @@ class SlotAllocatorLawTest {
             SlotTable table = initial(any.members(), replicas);
             assertPlaced(table, replicas);
             for (int step = 0; step < 4; step++) {
-                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, AnyRing.RULES)
+                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas)
                         .table();
                 assertPlaced(table, replicas);
             }
@@ -61,7 +61,7 @@ class SlotAllocatorLawTest {
             int replicas = any.replicas();
             SlotTable table = initial(any.members(), replicas);
             for (int step = 0; step < 4; step++) {
-                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, AnyRing.RULES)
+                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas)
                         .table();
                 assertShared(table, replicas, 2 * ONE_SLOT);
             }
@@ -79,7 +79,7 @@ class SlotAllocatorLawTest {
                 NodeId newcomer = members.get(count - 1).id();
                 double share = shares(members, 3, table.slots()).get(newcomer);
 
-                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), 3, AnyRing.RULES);
+                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), 3);
 
                 assertThat((double) plan.moves().size())
                         .as("moves to make %d", count)
@@ -102,7 +102,7 @@ class SlotAllocatorLawTest {
                 Member leaver = members.get(members.size() - 1);
                 members = members.subList(0, members.size() - 1);
 
-                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), 3, AnyRing.RULES);
+                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), 3);
 
                 assertThat((double) plan.moves().size())
                         .as("moves to leave %d", members.size())
@@ -124,7 +124,7 @@ class SlotAllocatorLawTest {
                 return;
             }
 
-            SlotPlan plan = SlotAllocator.plan(table, members, Set.of(leaver), replicas, AnyRing.RULES);
+            SlotPlan plan = SlotAllocator.plan(table, members, Set.of(leaver), replicas);
 
             assertThat(plan.table().contains(leaver)).isTrue();
             assertThat(plan.table().slotsOf(leaver)).isZero();
@@ -139,8 +139,7 @@ class SlotAllocatorLawTest {
             int replicas = any.replicas();
             SlotTable before = initial(any.members(), replicas);
 
-            SlotPlan plan =
-                    SlotAllocator.plan(before, any.changed(before.members()), Set.of(), replicas, AnyRing.RULES);
+            SlotPlan plan = SlotAllocator.plan(before, any.changed(before.members()), Set.of(), replicas);
 
             List<Set<NodeId>> rows = ownerSets(before);
             for (SlotMove move : plan.moves()) {
@@ -167,10 +166,10 @@ class SlotAllocatorLawTest {
             int replicas = any.replicas();
             SlotTable table = initial(any.members(), replicas);
             List<Member> members = any.changed(table.members());
-            SlotTable settled = SlotAllocator.plan(table, members, Set.of(), replicas, AnyRing.RULES)
-                    .table();
+            SlotTable settled =
+                    SlotAllocator.plan(table, members, Set.of(), replicas).table();
 
-            SlotPlan again = SlotAllocator.plan(settled, members, Set.of(), replicas, AnyRing.RULES);
+            SlotPlan again = SlotAllocator.plan(settled, members, Set.of(), replicas);
 
             assertThat(again.moves()).isEmpty();
             assertThat(rows(again.table())).isEqualTo(rows(settled));
@@ -185,7 +184,7 @@ class SlotAllocatorLawTest {
             SlotTable table = initial(any.members(), replicas);
             assertLedEvenly(table);
             for (int step = 0; step < 4; step++) {
-                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, AnyRing.RULES)
+                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas)
                         .table();
                 assertLedEvenly(table);
             }
@@ -200,13 +199,13 @@ class SlotAllocatorLawTest {
             List<Member> members = any.members();
             SlotTable table = initial(members, replicas);
             List<Member> changed = any.changed(members);
-            long planned = SlotAllocator.plan(table, changed, Set.of(), replicas, AnyRing.RULES)
+            long planned = SlotAllocator.plan(table, changed, Set.of(), replicas)
                     .table()
                     .digest();
 
             assertThat(initial(shuffled(members, any.random()), replicas).digest())
                     .isEqualTo(table.digest());
-            assertThat(SlotAllocator.plan(table, shuffled(changed, any.random()), Set.of(), replicas, AnyRing.RULES)
+            assertThat(SlotAllocator.plan(table, shuffled(changed, any.random()), Set.of(), replicas)
                             .table()
                             .digest())
                     .isEqualTo(planned);

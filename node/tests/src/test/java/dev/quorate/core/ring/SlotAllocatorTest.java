@@ -58,7 +58,7 @@ class SlotAllocatorTest {
     void rowsGrowWithTheHosts() {
         SlotTable one = SlotAllocator.initial(members(1), 3, 10);
 
-        SlotPlan plan = SlotAllocator.plan(one, members(2), Set.of(), 3, AnyRing.RULES);
+        SlotPlan plan = SlotAllocator.plan(one, members(2), Set.of(), 3);
 
         assertThat(plan.table().width()).isEqualTo(2);
         assertThat(plan.moves()).hasSize(1024).startsWith(new SlotMove(0, 1, null, new NodeId(2)));
@@ -68,7 +68,7 @@ class SlotAllocatorTest {
     void rowsShrinkWithTheHosts() {
         SlotTable two = SlotAllocator.initial(members(2), 3, 10);
 
-        SlotPlan plan = SlotAllocator.plan(two, members(1), Set.of(), 3, AnyRing.RULES);
+        SlotPlan plan = SlotAllocator.plan(two, members(1), Set.of(), 3);
 
         assertThat(plan.table().width()).isEqualTo(1);
         assertThat(plan.moves()).hasSize(1024).allSatisfy(move -> {
@@ -83,7 +83,7 @@ class SlotAllocatorTest {
         List<Member> twoRacks = new ArrayList<>(members(4));
         twoRacks.add(member(5, "r2", "h5"));
 
-        SlotPlan plan = SlotAllocator.plan(oneRack, twoRacks, Set.of(), 3, AnyRing.RULES);
+        SlotPlan plan = SlotAllocator.plan(oneRack, twoRacks, Set.of(), 3);
 
         assertThat(plan.table().slotsOf(new NodeId(5))).isEqualTo(1024);
         assertThat(plan.moves()).hasSizeBetween(1024, 1030);
@@ -108,7 +108,7 @@ class SlotAllocatorTest {
     void refusesToDrainAllNodes() {
         SlotTable table = SlotAllocator.initial(members(1), 1, 10);
 
-        assertThatThrownBy(() -> SlotAllocator.plan(table, members(1), Set.of(new NodeId(1)), 1, AnyRing.RULES))
+        assertThatThrownBy(() -> SlotAllocator.plan(table, members(1), Set.of(new NodeId(1)), 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("the ring has no member that may own slots");
     }

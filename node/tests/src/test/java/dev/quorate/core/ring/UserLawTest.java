@@ -80,7 +80,7 @@ class UserLawTest {
 
     @Test
     void aDeltaHoldsTheUsersOnlyIfTheyDiffer() {
-        RingState open = AnyRingState.evenly(3, 3, 3, 2).edit().level(4).build();
+        RingState open = AnyRingState.evenly(3, 3, 3, 2);
         RingState many = open.edit()
                 .users(UserCatalog.OPEN.with(AnyUser.of(new Random(1))))
                 .security(Security.TLS)

@@ -71,7 +71,7 @@ class AutoSplitTest {
     @Test
     void oneChangeSplitsAsOftenAsNeeded() {
         admit(10, 1);
-        plans.ring = scaling(plans.ring, Feature.LATEST_LEVEL, 30);
+        plans.ring = scaling(plans.ring, 30);
 
         assertThat(slotsAfter(node -> true)).isEqualTo(512);
         assertThat(AutoSplit.ifNeeded(node -> true).on(plans.ring)).isEqualTo(Change.Step.Done.INSTANCE);
@@ -80,7 +80,7 @@ class AutoSplitTest {
     @Test
     void nodesBeyondTheLimitOfTheClusterDoNotCount() {
         admit(10, 1);
-        plans.ring = scaling(plans.ring, Feature.LATEST_LEVEL, 6);
+        plans.ring = scaling(plans.ring, 6);
 
         assertThat(slotsAfter(node -> true)).isEqualTo(128);
     }
@@ -89,7 +89,7 @@ class AutoSplitTest {
     void weightsUnlikeThoseOfTheOwnersCountAsTheirs() {
         admit(1, 100);
         admit(2, 0.01);
-        plans.ring = scaling(plans.ring, Feature.LATEST_LEVEL, 30);
+        plans.ring = scaling(plans.ring, 30);
 
         assertThat(slotsAfter(node -> true)).isEqualTo(128);
     }
@@ -100,7 +100,7 @@ class AutoSplitTest {
         NodeEntry first = usual.ring.node(new NodeId(1));
         Member was = first.placement();
         Member heavy = new Member(was.id(), 1000, was.datacenter(), was.rack(), was.host());
-        RingState ring = scaling(usual.ring.edit().node(first.with(heavy)).build(), Feature.LATEST_LEVEL, 30);
+        RingState ring = scaling(usual.ring.edit().node(first.with(heavy)).build(), 30);
 
         assertThat(AutoSplit.ifNeeded(node -> true).on(ring)).isEqualTo(Change.Step.Done.INSTANCE);
     }
@@ -109,7 +109,7 @@ class AutoSplitTest {
     @WithMistakes
     void aNodeThatDoesNotRunDoesNotCount() {
         admit(1, 1);
-        plans.ring = scaling(plans.ring, Feature.LATEST_LEVEL, 30);
+        plans.ring = scaling(plans.ring, 30);
 
         assertThat(slotsAfter(node -> false)).isEqualTo(64);
         assertThat(Planted.with("S7_ABSENT_NODES_COUNT", () -> slotsAfter(node -> false)))
@@ -117,15 +117,13 @@ class AutoSplitTest {
     }
 
     @Test
-    void nothingIsSplitWithoutAutoscalingOrBelowTheLevelOrWhileTheReplicasGrow() {
+    void nothingIsSplitWithoutAutoscalingOrWhileTheReplicasGrow() {
         admit(3, 1);
-        RingState autoscaled = scaling(plans.ring, Feature.LATEST_LEVEL, 30);
+        RingState autoscaled = scaling(plans.ring, 30);
         long nextEpoch = autoscaled.version().next().epoch();
         Growth switching = new Growth(Growth.GrowthPhase.SWITCHING, nextEpoch, 3, new TreeMap<>(), 0);
         List<RingState> rings = List.of(
-                scaling(plans.ring, Feature.LATEST_LEVEL, 0),
-                scaling(plans.ring, Feature.EVEN_LOOPS.level() - 1, 30),
-                autoscaled.edit().growth(switching).build());
+                scaling(plans.ring, 0), autoscaled.edit().growth(switching).build());
 
         assertThat(rings).noneMatch(ring -> AutoSplit.ifNeeded(node -> true).on(ring) instanceof Change.Step.To);
     }
@@ -141,8 +139,8 @@ class AutoSplitTest {
         return plans.ring.table().slots();
     }
 
-    private static RingState scaling(RingState ring, int level, int maxNodes) {
-        return ring.edit().level(level).scaling(upTo(maxNodes)).build();
+    private static RingState scaling(RingState ring, int maxNodes) {
+        return ring.edit().scaling(upTo(maxNodes)).build();
     }
 
     private static ScalingSettings upTo(int maxNodes) {

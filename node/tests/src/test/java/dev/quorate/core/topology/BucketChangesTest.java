@@ -10,15 +10,11 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.topology.Change.Step;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BucketChangesTest {
@@ -26,14 +22,7 @@ class BucketChangesTest {
     private static final Bucket CARTS = new Bucket("carts", 7, 3, 2, 2, Bucket.BlindWrites.SIBLING);
 
     private final BucketChanges changes = new BucketChanges(PlanWorld.BUCKETS, () -> 1000);
-    private final RingState first = RingState.of(SlotAllocator.initial(
-            IntStream.rangeClosed(1, 4)
-                    .mapToObj(number -> new Member(new NodeId(number), 1, "dc", "r", "h" + number))
-                    .toList(),
-            3,
-            2));
-    private RingState ring = next(
-            Changes.upgrade(node -> Feature.LATEST_LEVEL, PlanWorld.BUCKETS).on(first));
+    private RingState ring = Changes.upgraded(PlanWorld.ofFiles(4, 1, 2), PlanWorld.BUCKETS);
 
     private static RingState next(Step step) {
         assertThat(step).isInstanceOf(Step.To.class);
@@ -50,14 +39,6 @@ class BucketChangesTest {
 
     private String refusal(Change change) {
         return ((Step.Not) change.on(ring)).rejection().toString();
-    }
-
-    @Test
-    void theUpgradeTakesOverTheConfiguredBucketsAndNothingChangesBeforeIt() {
-        assertThat(ring.buckets().buckets()).isEqualTo(PlanWorld.BUCKETS);
-
-        ring = first;
-        assertThat(refusal(changes.create(CARTS, false))).contains("LEVEL_TOO_LOW");
     }
 
     @Test
@@ -103,13 +84,14 @@ class BucketChangesTest {
     }
 
     @Test
-    void belowLevelEightTheRingStoresNothingNewAndABucketStillBeginsAboveADroppedOne() {
-        ring = first.edit().level(7).build();
+    void aBucketBeginsAboveThoseThatAnEarlyReleaseDroppedWithoutNotingTheirVersions() {
         for (int life = 0; life < 3; life++) {
             assertThat(created("locks", 0)).isEqualTo(life * STEP);
             drop("locks");
+            ring = ring.amend()
+                    .buckets(ring.buckets().withDroppedFirstVersion(0))
+                    .build();
         }
-        assertThat(ring.buckets().droppedFirstVersion()).isZero();
     }
 
     @Test
@@ -236,24 +218,14 @@ class BucketChangesTest {
         commit(changes.update("carts", bucket -> bucket.withLocal(false)));
         commit(changes.update("carts", bucket -> bucket.withLocal(true)));
         assertThat(ring.buckets().alwaysLocal()).isEmpty();
-
-        ring = first.edit().level(9).build();
-        commit(changes.create(CARTS.withLocal(true), true));
-        assertThat(ring.buckets().alwaysLocal()).isEmpty();
     }
 
     @Test
-    void dictionariesAreBoundedAndNeedTheirLevelLikeLocalBuckets() {
+    void dictionariesAreBounded() {
         Bytes large = Bytes.owning(new byte[BucketChanges.MAX_DICTIONARY_BYTES / 2 + 1]);
         commit(changes.create(CARTS.withDictionary(large), true));
         Bucket second = new Bucket("orders", 8, 3, 2, 2, Bucket.BlindWrites.SIBLING).withDictionary(large);
         assertThat(refusal(changes.create(second, true))).contains("131073 are in use");
-
-        ring = first.edit().level(5).build();
-        assertThat(refusal(changes.create(second, true))).contains("LEVEL_TOO_LOW");
-        assertThat(refusal(changes.create(CARTS.withLocal(true), true))).contains("LEVEL_TOO_LOW");
-        assertThat(refusal(changes.create(CARTS.withFeed(ChangeFeed.of(60)), true)))
-                .contains("LEVEL_TOO_LOW");
     }
 
     @Test
@@ -272,10 +244,7 @@ class BucketChangesTest {
     }
 
     @Test
-    void aSeparatorNeedsItsLevelOneByteAndAnotherBucketThanTheDefaultOne() {
-        ring = first.edit().level(7).build();
-        assertThat(refusal(changes.create(CARTS.withSeparator(Bytes.utf8("/")), true)))
-                .contains("LEVEL_TOO_LOW", "A bucket with a separator");
+    void aSeparatorNeedsOneByteAndAnotherBucketThanTheDefaultOne() {
 
         assertThatThrownBy(() -> CARTS.withSeparator(Bytes.utf8("§"))).hasMessageContaining("one byte, not 2");
         assertThatThrownBy(() -> PlanWorld.BUCKETS.get(0).withSeparator(Bytes.utf8("/")))

@@ -19,19 +19,8 @@ class DatacenterPlanTest {
             new Planner(List.of(new Bucket("default", 1, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN)));
 
     @Test
-    void belowLevelTwoNothingMovesForDatacentersAndPlansSaySo() {
+    void theFirstPlanOfBootstrapFilesSpreadsRowsWithTheFewestMoves() {
         RingState ring = founded(3, 3);
-        assertThat(planner.plan(ring, PlanScope.STAGED, slot -> 1, 1)).isInstanceOf(PlanOutcome.NoPlan.class);
-        assertThat(Changes.votersFor(ring, node -> true)).isEqualTo(ring.voters());
-        assertThat(concerns(ring.edit()
-                        .stage(new NodeId(1), new StagedChange.Weight(1.1))
-                        .build()))
-                .containsExactly(Concern.DATACENTERS_IGNORED);
-    }
-
-    @Test
-    void theFirstPlanAfterTheUpgradeSpreadsRowsWithTheFewestMoves() {
-        RingState ring = founded(3, 3).edit().level(2).build();
         RingPlan plan = plan(ring);
         int missing = 0;
         for (int slot = 0; slot < ring.table().slots(); slot++) {
@@ -47,7 +36,6 @@ class DatacenterPlanTest {
     void warnsOfABucketWithFewerReplicasThanTheRing() {
         RingState ring = founded(2, 6)
                 .edit()
-                .level(2)
                 .stage(new NodeId(1), new StagedChange.Weight(1.01))
                 .build();
         assertThat(concerns(ring)).containsExactly(Concern.BUCKET_IN_ONE_DATACENTER);
@@ -58,7 +46,6 @@ class DatacenterPlanTest {
     void aNewLabelMovesReplicasBetweenDatacentersToo() {
         RingState ring = founded(1, 3)
                 .edit()
-                .level(2)
                 .stage(new NodeId(1), new StagedChange.Relabel("other", "r", "h"))
                 .build();
         assertThat(plan(ring).moves()).isEmpty();

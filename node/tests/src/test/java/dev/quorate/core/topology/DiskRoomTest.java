@@ -7,7 +7,6 @@ import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.topology.PlanScope.DiskUse;
@@ -88,7 +87,7 @@ final class DiskRoomTest {
 
     @Test
     void addedReplicasNeedRoom() {
-        world.make(Changes.upgrade(node -> Feature.LATEST_LEVEL, PlanWorld.BUCKETS));
+        world.ring = Changes.upgraded(world.ring, PlanWorld.BUCKETS);
         world.make(GrowthChanges.stageRing(4));
         announce(N1, 480, 700);
         assertThat(overfills()).containsExactly(overfill(N1, 640, 700));
@@ -97,7 +96,7 @@ final class DiskRoomTest {
     @Test
     void raisingOneBucketOfUnknownSizeIsRefusedOnlyForDisksThatAreBeyondTheLimit() {
         List<Bucket> buckets = List.of(new Bucket("narrow", 1, 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN));
-        world.make(Changes.upgrade(node -> Feature.LATEST_LEVEL, buckets));
+        world.ring = Changes.upgraded(world.ring, buckets);
         world.make(GrowthChanges.stageBucket("narrow", 3, buckets));
         allAnnounce(480, 600);
         announce(N1, 480, 500);
@@ -114,18 +113,23 @@ final class DiskRoomTest {
     @Test
     void aFewSlotsThatAJoinPassesThroughAFullNodeDoNotHoldItUp() {
         PlanWorld racked = new PlanWorld(1, 3, 4, 10);
-        for (int number = 4; number < 9; number++) {
-            racked.admit(1, "r" + number % 4);
+        NodeId joined = racked.admit(1, "r0");
+        // Racks make such a plan necessary only at some sizes.
+        while (movesOnlyTo(joined, racked) && joined.number() < 30) {
             racked.commit();
             RingEdit moved = racked.ring.edit();
             racked.ring.moves().forEach(moved::finish);
             racked.ring = moved.build();
+            joined = racked.admit(1, "r" + (joined.number() + 1) % 4);
         }
-        racked.ring.nodes().keySet().forEach(node -> announce(node, 900, 1000));
-        NodeId joined = racked.admit(1, "r1");
+        racked.ring.table().members().forEach(member -> announce(member.id(), 900, 1000));
 
-        assertThat(racked.plan(scope).moves()).anyMatch(move -> !move.to().equals(joined));
+        assertThat(movesOnlyTo(joined, racked)).isFalse();
         assertThat(racked.refusal(scope)).isEmpty();
+    }
+
+    private boolean movesOnlyTo(NodeId joined, PlanWorld racked) {
+        return racked.plan(scope).moves().stream().allMatch(move -> move.to().equals(joined));
     }
 
     @Test

@@ -9,7 +9,6 @@ import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -75,7 +74,7 @@ final class DownNodesTest {
     @Test
     void fiveReplicasHaveEnoughSurvivorsWithOneMoreOwnerDown() {
         PlanWorld world = new PlanWorld(1, 7, 1, 6);
-        RingState wide = RingState.of(SlotAllocator.initial(world.ring.table().members(), 5, 6), List.of(), 1);
+        RingState wide = RingState.of(SlotAllocator.initial(world.ring.table().members(), 5, 6), List.of());
         List<Bucket> buckets = List.of(new Bucket("default", 1, 5, 3, 3, Bucket.BlindWrites.OVERWRITE_SEEN));
         RingState ring = wide.edit().stage(N4, REPLACE).build();
 
@@ -185,7 +184,7 @@ final class DownNodesTest {
     @Test
     void addedReplicasGoToRunningNodes() {
         PlanWorld world = new PlanWorld(1, 6, 1, 6);
-        world.make(Changes.upgrade(node -> Feature.LATEST_LEVEL, PlanWorld.BUCKETS));
+        world.ring = Changes.upgraded(world.ring, PlanWorld.BUCKETS);
         world.make(GrowthChanges.stageRing(4));
         RingPlan plan = world.plan(down(N4));
         assertThat(plan.moves())

@@ -176,8 +176,6 @@ class GrowthChangesTest {
         assertThat(whyNoPlan()).contains("5 replicas need 5 hosts", "would have 4");
         apply(Changes.clear());
         assertThat(ring.stagedReplicas()).isEqualTo(StagedReplicas.NONE);
-        ring = RingState.of(ring.table(), List.of(), Feature.GROWTH.level() - 1);
-        assertThat(refusal(GrowthChanges.stageRing(4))).contains("LEVEL_TOO_LOW");
     }
 
     @Test

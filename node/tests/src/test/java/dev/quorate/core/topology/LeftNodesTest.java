@@ -3,7 +3,6 @@ package dev.quorate.core.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.ring.RingState;
@@ -19,7 +18,6 @@ final class LeftNodesTest {
 
     private static RingState withANodeThatLeft() {
         PlanWorld world = new PlanWorld(1, 3, 1, 5);
-        world.ring = world.ring.edit().level(Feature.SCALING.level()).build();
         world.admit(1, "r0");
         world.make(Changes.stage(GUEST, new StagedChange.Leave()));
         world.commit();
@@ -33,7 +31,6 @@ final class LeftNodesTest {
         world.nodes().forEach(node -> node.topology().forgetLeftNodesAfter(Duration.ofSeconds(48)));
         Newcomer guest = new Newcomer("u4", 1, "dc1", "r0", "h4", "a:1", "a:2", "a:3");
         PlanScope leave = new PlanScope(new TreeMap<>(Map.of(GUEST, new StagedChange.Leave())), node -> false);
-        world.await(done -> topology.upgrade(TopologyWorld.TIMEOUT, done));
         world.await(done -> topology.admit(guest, node -> false, DiskReports.NOT_ASKED, TopologyWorld.TIMEOUT, done));
         long planId = ((PlanOutcome.Planned) topology.plan(leave, slot -> 1, 1))
                 .plan()

@@ -2,25 +2,20 @@ package dev.quorate.core.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.ClusterGreeting;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.SlotAllocator;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LevelAndLinkChangesTest {
-    private static final RingState FIRST = RingState.of(SlotAllocator.initial(
-            IntStream.rangeClosed(1, 3)
-                    .mapToObj(node -> new Member(new NodeId(node), 1, "dc", "rack", "host" + node))
-                    .toList(),
-            3,
-            2));
+    private static final RingState FIRST = PlanWorld.ofFiles(3, 1, 2)
+            .amend()
+            .buckets(BucketCatalog.NONE.or(PlanWorld.BUCKETS))
+            .build();
     private static final RingState UPGRADED =
             after(Changes.upgrade(node -> Feature.LATEST_LEVEL, PlanWorld.BUCKETS), FIRST);
     private static final ClusterGreeting EAST = greeting("east-id", 1, false, true);
@@ -41,16 +36,11 @@ class LevelAndLinkChangesTest {
     @Test
     void anOlderReleaseJoinsOnlyUntilTheUpgrade() {
         Change join = Admissions.admit(
-                new Newcomer("uuid", 1, "dc", "rack", "host", "h:1", "h:2", "h:3", 1, "", null),
+                new Newcomer("uuid", 1, "dc", "rack", "host", "h:1", "h:2", "h:3", Feature.OLDEST_LEVEL, "", null),
                 id -> false,
                 DiskReports.NOT_ASKED);
         assertThat(after(join, FIRST).active()).hasSize(4);
         assertThat(refusal(join, UPGRADED)).startsWith("RELEASE_TOO_OLD");
-    }
-
-    @Test
-    void aLinkNeedsTheUpgrade() {
-        assertThat(refusal(add("west", EMPTY_WEST, false), FIRST)).contains("kvctl cluster upgrade");
     }
 
     @Test

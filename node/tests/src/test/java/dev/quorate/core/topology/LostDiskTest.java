@@ -32,7 +32,7 @@ class LostDiskTest {
         return new TopologyWorld(id -> RingState.founding(founders, 3, 4, level).build());
     }
 
-    private final TopologyWorld world = cluster(Feature.DISKS.level());
+    private final TopologyWorld world = cluster(Feature.LATEST_LEVEL);
 
     private static ChangeOutcome admit(TopologyWorld world, boolean down) {
         return world.await(done -> world.node(1)
@@ -90,13 +90,6 @@ class LostDiskTest {
 
         assertThat(ring.withDisk("new")).extracting(NodeEntry::id).isEqualTo(new NodeId(5));
         assertThat(ring.hasReplaced(LOST, "first disk of 3")).isFalse();
-    }
-
-    @Test
-    void belowItsLevelTheNodeJoinsAsANewOne() {
-        RingState ring = ((ChangeOutcome.Committed) admit(cluster(Feature.DISKS.level() - 1), true)).ring();
-
-        assertThat(ring.withDisk("new")).extracting(NodeEntry::id).isEqualTo(new NodeId(5));
     }
 
     /** The lost disk may have helped to commit a change that only one other voter knows. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -32,6 +33,14 @@ final class PlanWorld {
     }
 
     static RingState evenly(int nodes, int racks, int log2Slots) {
+        return ofFiles(nodes, racks, log2Slots)
+                .amend()
+                .level(Feature.LATEST_LEVEL)
+                .build();
+    }
+
+    /** The first ring of bootstrap files. */
+    static RingState ofFiles(int nodes, int racks, int log2Slots) {
         List<NodeEntry> founders = new ArrayList<>();
         for (int number = 1; number <= nodes; number++) {
             Member member = new Member(new NodeId(number), 1, "dc1", "r" + number % racks, "h" + number);
@@ -63,7 +72,7 @@ final class PlanWorld {
     NodeId admit(double weight, String rack) {
         int number = ring.nextNodeNumber();
         make(Admissions.admit(
-                new Newcomer("u" + number, weight, "dc1", rack, "h" + number, "a:1", "a:2", "a:3"),
+                new Newcomer("u" + number, weight, "dc1", rack, "h" + number, "a:1", "a" + number + ":2", "a:3"),
                 id -> false,
                 DiskReports.NOT_ASKED));
         return new NodeId(number);

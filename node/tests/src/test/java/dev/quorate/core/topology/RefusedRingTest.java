@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingUpdate;
 import dev.quorate.core.storage.Storage;
@@ -51,7 +50,7 @@ class RefusedRingTest {
     @Test
     void anOldCopySaysSo() {
         stuck.topology().diskLoaded(true);
-        RingState later = stuck.ring().edit().level(Feature.LATEST_LEVEL).build();
+        RingState later = stuck.ring().edit().build();
         tellStuckNode(later.edit().floor(later.version().packed()).build());
 
         assertThat(rejectionOfAChange().details()).containsEntry("because", "its data directory is an old copy");

@@ -5,6 +5,7 @@ import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -54,7 +55,7 @@ final class RegisterWorld extends Testbed<RegisterWorld.Node> {
             core.ring().onChange((before, now) -> adopted(id.number(), now));
             acceptor = new Acceptor(core.ring(), storage, ports.loop(), ports.metrics());
             keeper = new RingKeeper(core.context());
-            proposer = new Proposer(core.context(), keeper, acceptor);
+            proposer = new Proposer(core.context(), keeper, acceptor, List.of());
             keeper.load();
             acceptor.load(wipes);
             if (acceptor.isForgetful()) {
@@ -128,7 +129,7 @@ final class RegisterWorld extends Testbed<RegisterWorld.Node> {
             Member member = new Member(new NodeId(number), 1, "dc1", "r1", "h" + number);
             founders.add(new NodeEntry(member, "", "", "", "genesis", NodeStatus.NORMAL));
         }
-        this.genesis = RingState.genesis(founders, 1, 0);
+        this.genesis = RingState.founding(founders, 1, 0, Feature.LATEST_LEVEL).build();
         agreed.put(genesis.version().epoch(), genesis);
         for (int number = 1; number <= NODES; number++) {
             add(new Node(new NodeId(number)));

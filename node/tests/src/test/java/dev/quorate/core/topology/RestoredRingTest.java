@@ -199,15 +199,6 @@ class RestoredRingTest {
     }
 
     @Test
-    void levelSevenRaisesItsBucketsAndRemembersNoDroppedOne() {
-        RingState restored = restored(with(ring(7), linearizable(1, 0)));
-
-        assertThat(restored.level()).isEqualTo(7);
-        assertThat(restored.buckets().named("b1").firstVersion()).isGreaterThan(VersionRanges.RESTORE_GAP);
-        assertThat(restored.buckets().droppedFirstVersion()).isZero();
-    }
-
-    @Test
     void refusesWhenNoVersionsAreLeft() {
         RingState taken = with(RING, linearizable(1, Bucket.MAX_FIRST_VERSION - VersionRanges.RESTORE_GAP));
 

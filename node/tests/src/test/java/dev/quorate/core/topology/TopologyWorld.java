@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.simulation.world.PartialCore;
 import dev.quorate.simulation.world.Receiver;
@@ -22,6 +23,7 @@ final class TopologyWorld extends Testbed<TopologyWorld.Node> {
     final class Node extends TestNode {
         final List<PeerRequest> sent = new ArrayList<>();
         private RingState given;
+        private List<Bucket> configured = PlanWorld.BUCKETS;
         private Topology topology;
 
         Node(NodeId id, RingState given) {
@@ -33,7 +35,7 @@ final class TopologyWorld extends Testbed<TopologyWorld.Node> {
         @Override
         protected Receiver run(NodeEnvironment ports) {
             PartialCore core = new PartialCore(id, given, ports);
-            topology = new Topology(core.context(), PlanWorld.BUCKETS);
+            topology = new Topology(core.context(), configured);
             core.run(topology::onPeerRequest);
             topology.load().thenRun(topology::start);
             return core;
@@ -50,7 +52,19 @@ final class TopologyWorld extends Testbed<TopologyWorld.Node> {
             start();
         }
 
-        /** The same after it was admitted with this ring. */
+        /** The node starts again with these buckets in its file. */
+        void configure(List<Bucket> buckets) {
+            configured = buckets;
+            start();
+        }
+
+        /** The node starts again on its disk, as one that was admitted with this ring. */
+        void startAsAdmitted(RingState admitted) {
+            given = admitted;
+            start();
+        }
+
+        /** The node comes back with an empty disk, after it was admitted with this ring. */
         void joinAnew(RingState admitted) {
             given = admitted;
             wipe();

@@ -1,10 +1,8 @@
 package dev.quorate.core.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Right;
 import dev.quorate.core.ring.RingCodec;
@@ -20,10 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UserChangeTest {
-    private static final RingState THIRD_LEVEL =
-            PlanWorld.evenly(3, 1, 3).edit().level(3).build();
-    private static final RingState OPEN =
-            after(Changes.upgrade(node -> Feature.LATEST_LEVEL, PlanWorld.BUCKETS), THIRD_LEVEL);
+    private static final RingState OPEN = Changes.upgraded(PlanWorld.ofFiles(3, 1, 3), PlanWorld.BUCKETS);
     private static final User SHOP = withToken(User.of("shop", Right.write("carts"), Right.read("prices")), 1);
     private static final RingState WITH_SHOP = after(UserChange.add(SHOP), OPEN);
 
@@ -52,26 +47,21 @@ class UserChangeTest {
     }
 
     @Test
-    void theUpgradeMakesAnonymousAnAdminAndNothingOfLevelFourComesEarlier() {
+    void anonymousIsAnAdminInAClusterOfBootstrapFiles() {
         assertThat(OPEN.users()).isEqualTo(UserCatalog.OPEN);
         assertThat(OPEN.security()).isEqualTo(Security.PLAINTEXT_ALLOWED);
-        assertThat(refusal(UserChange.add(SHOP), THIRD_LEVEL)).contains("LEVEL_TOO_LOW", "needed=4");
-        assertThat(refusal(UserChange.secure(), THIRD_LEVEL)).contains("LEVEL_TOO_LOW");
-        ClusterLink link = new ClusterLink("west", "id", 2, List.of("w:1"), Bytes.utf8("certificate"));
-        assertThatThrownBy(() -> THIRD_LEVEL.edit().links(List.of(link)).build())
-                .hasMessageContaining("level 3");
     }
 
     @Test
     void aFirstRingCanBeClosed() {
-        RingState first = RingState.founding(OPEN.active(), 3, 3, 4)
+        RingState first = RingState.founding(OPEN.active(), 3, 3, Feature.OLDEST_LEVEL)
                 .users(UserCatalog.NONE)
                 .security(Security.TLS)
                 .build();
 
         assertThat(first.version().epoch()).isEqualTo(1);
         assertThat(RingCodec.decode(RingCodec.encode(first))).isEqualTo(first);
-        assertThat(first.edit().level(4).build().users()).isEqualTo(UserCatalog.NONE);
+        assertThat(first.edit().level(Feature.LATEST_LEVEL).build().users()).isEqualTo(UserCatalog.NONE);
     }
 
     @Test

@@ -160,8 +160,6 @@ final class PlanCodec {
             case UNSAFE_RECOVERY -> "acknowledged writes that only the dead node has will be lost";
             case MOVES_DROPPED ->
                 "transfers under way are cancelled; the data that they copied is copied again or deleted";
-            case DATACENTERS_IGNORED ->
-                "all replicas of a key may stand in one datacenter: run 'kvctl cluster upgrade', then plan again";
             case REPLICAS_CHANGE_DATACENTER ->
                 "replicas move between datacenters, so local-quorum reads may miss earlier writes: run"
                         + " 'kvctl repair start' when the moves are complete";

@@ -1,11 +1,13 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.core.ring.LevelTooLowException;
 import dev.quorate.core.ring.Member;
 import dev.quorate.proto.backup.v1.RestorePlan;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.peer.ClusterIdentity;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.system.FormerNodeFile;
 import dev.quorate.server.system.HostLookup;
@@ -222,6 +224,8 @@ public final class JoinClient {
                 if (refusals == seeds.size()) {
                     throw refused(failure);
                 }
+            } catch (LevelTooLowException low) {
+                throw new RefusedException(ClusterIdentity.levelTooLow(low.level()), low);
             } catch (IllegalArgumentException malformed) {
                 said.put(seed, "its answer cannot be read: " + malformed.getMessage());
             }

@@ -114,8 +114,7 @@ final class NewCharter implements Founder.Charters {
 
     /** What {@code family} of a request holds: the settings of a member, without the users. */
     static byte[] familyOf(ClusterSettings cluster, RingState ring) {
-        RingState bare =
-                ring.allows(Feature.USERS) ? ring.edit().users(UserCatalog.NONE).build() : ring;
+        RingState bare = ring.edit().users(UserCatalog.NONE).build();
         return cluster.of(cluster.node(), bare).encode();
     }
 
@@ -143,6 +142,17 @@ final class NewCharter implements Founder.Charters {
                     Bytes.EMPTY,
                     waiting.size() + " nodes wait, not " + Integer.toUnsignedString(request.getNodes()) + ": "
                             + String.join(", ", addresses));
+        }
+        List<String> tooOld = waiting.stream()
+                .filter(founder -> founder.level() < Feature.OLDEST_LEVEL)
+                .map(Newcomer::peerAddress)
+                .toList();
+        if (!tooOld.isEmpty()) {
+            return new Founder.Draft(
+                    Bytes.EMPTY,
+                    "this release runs from level " + Feature.OLDEST_LEVEL + " on, and the release of "
+                            + String.join(", ", tooOld)
+                            + " does not support that level: install the same release on all nodes");
         }
         founders = waiting;
         RingEdit ring = firstRing();
@@ -186,12 +196,8 @@ final class NewCharter implements Founder.Charters {
             entries.add(founder.entry(founder.placement(new NodeId(entries.size() + 1)), NodeStatus.NORMAL));
             level = Math.min(level, founder.level());
         }
-        // Releases below this level cannot wait for a founding.
-        level = Math.max(level, Feature.DISKS.level());
         RingEdit ring = RingState.founding(entries, replicas, Integer.numberOfTrailingZeros(slots), level);
-        if (level >= Feature.VACANCIES.level()) {
-            ring.scaling(ScalingSettings.DEFAULTS.withReplaceAfter(ScalingSettings.REPLACE_AFTER_OF_NEW_CLUSTERS));
-        }
+        ring.scaling(ScalingSettings.DEFAULTS.withReplaceAfter(ScalingSettings.REPLACE_AFTER_OF_NEW_CLUSTERS));
         if (security.hasTls()) {
             ring.security(Security.TLS)
                     .users(needsFirstAdmin() ? UserCatalog.NONE.with(firstAdmin()) : UserCatalog.NONE);

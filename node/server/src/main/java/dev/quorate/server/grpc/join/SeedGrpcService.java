@@ -132,13 +132,13 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
             case STEP_ACCEPT -> {
                 // A charter that cannot be read would stop every later attempt.
                 if (RestoreCharter.planIn(JoinCodec.charter(charter)).isEmpty()) {
-                    ClusterSettings.decode(charter.unsafeArray());
+                    ClusterSettings.of(JoinCodec.charter(charter));
                 }
                 yield JoinCodec.message(seed.accept(JoinCodec.ballot(request.getBallot()), charter));
             }
             case STEP_ENACT -> {
                 Optional<RestorePlan> plan = RestoreCharter.planIn(JoinCodec.charter(charter));
-                yield plan.isPresent() ? adopt(plan.get()) : enact(ClusterSettings.decode(charter.unsafeArray()));
+                yield plan.isPresent() ? adopt(plan.get()) : enact(ClusterSettings.of(JoinCodec.charter(charter)));
             }
             case STEP_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("has no known step");
         };

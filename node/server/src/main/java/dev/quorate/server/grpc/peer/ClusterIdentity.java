@@ -29,6 +29,7 @@ import java.util.function.Supplier;
  * where the others do not look for it, so they are refused at the first message. Rings may differ, since nodes adopt a new one at different times, but not
  * under the same version. Confined to the event loop.
  *
+ * @param format of the data directory at the start
  * @param mayHoldRecords false only while a process with an empty disk waits for the ring
  * @param digest of the settings that must be equal
  * @param proof of the nodes' addresses
@@ -37,6 +38,7 @@ import java.util.function.Supplier;
 public record ClusterIdentity(
         String clusterId,
         NodeId self,
+        int format,
         LongSupplier boot,
         BooleanSupplier mayHoldRecords,
         CurrentRing ring,
@@ -49,6 +51,7 @@ public record ClusterIdentity(
     /** @param location of this node; empty while it is not known */
     public static ClusterIdentity of(
             ClusterSettings cluster,
+            int format,
             LongSupplier boot,
             BooleanSupplier mayHoldRecords,
             CurrentRing ring,
@@ -72,6 +75,7 @@ public record ClusterIdentity(
         return new ClusterIdentity(
                 cluster.clusterId(),
                 cluster.node(),
+                format,
                 boot,
                 mayHoldRecords,
                 ring,
@@ -87,7 +91,7 @@ public record ClusterIdentity(
 
     /** Releases without levels send none. */
     public static int levelOf(int sent) {
-        return Math.max(Feature.FIRST_LEVEL, sent);
+        return Math.max(1, sent);
     }
 
     static MessageDigest sha256() {
@@ -185,10 +189,9 @@ public record ClusterIdentity(
                             ? ConnectionEnd.ofDisk(vacant(other), Comeback.DATA_EXPENDABLE)
                             : ConnectionEnd.ofDisk(replacedDisk(other), Comeback.NONE));
         }
-        if (levelOf(greeting.getLevel()) < state.level()) {
-            return mismatch(other + " runs a release that supports only level " + levelOf(greeting.getLevel())
-                    + ", and this cluster was upgraded to level " + state.level()
-                    + ": install the release of the other nodes there");
+        Optional<ConnectionEnd> ofRelease = objectionToRelease(greeting, other);
+        if (ofRelease.isPresent()) {
+            return ofRelease;
         }
         if (greeting.getHoldsRecords() && Long.compareUnsigned(theirs, state.floor()) < 0) {
             return Optional.of(ConnectionEnd.ofDisk(
@@ -205,6 +208,39 @@ public record ClusterIdentity(
                             + state.version() + ": configure the same in both");
         }
         return Optional.empty();
+    }
+
+    private Optional<ConnectionEnd> objectionToRelease(PeerGreeting greeting, String other) {
+        RingState state = ring.state();
+        int supported = levelOf(greeting.getLevel());
+        String release = other + " runs a release that supports only level " + supported;
+        // The migration has raised this node's rings, and the other node has the same versions at a lower level
+        // (rules.md U5).
+        if (supported < format && state.level() < format) {
+            return mismatch(release + ", and the data directory of node " + self + " was migrated to format " + format
+                    + ": stop " + other + ", install the release of " + self
+                    + " there, and start it with storage.migrateTo: " + format);
+        }
+        // Each release gives such a ring its own oldest level. A later ring is one that this node adopts or refuses as
+        // a whole.
+        boolean hasLaterRing = Long.compareUnsigned(greeting.getRingVersion(), epoch()) > 0;
+        if (state.awaitsFirstUpgrade()
+                && supported != Feature.LATEST_LEVEL
+                && (!hasLaterRing || supported < state.level())) {
+            return mismatch("node " + self + " has only the ring of its bootstrap file, and its release supports level "
+                    + Feature.LATEST_LEVEL + ", that of " + other + " level " + supported
+                    + ": run the same release on both");
+        }
+        return supported < state.level()
+                ? mismatch(release + ", and this cluster was upgraded to level " + state.level()
+                        + ": install the release of the other nodes there")
+                : Optional.empty();
+    }
+
+    /** Why a node with an empty disk cannot become part of a cluster of that level, and the next step (rules.md U7). */
+    public static String levelTooLow(int level) {
+        return "the cluster has level " + level + ", and this release runs from level " + Feature.OLDEST_LEVEL
+                + " on: install the release of the other nodes on this one";
     }
 
     /** Why a node must not serve whose disk the cluster has given up, and the next step if it cannot ask for admission itself (rules.md Y6). */

@@ -48,10 +48,24 @@ public record ClusterSettings(
         return message().toByteArray();
     }
 
-    /** @throws IllegalArgumentException if these are not the bytes of {@link #encode} */
-    public static ClusterSettings decode(byte[] bytes) {
+    /**
+     * For bytes that any release has stored. A ring below the oldest level is raised.
+     *
+     * @throws IllegalArgumentException if these are not the bytes of {@link #encode}
+     */
+    public static ClusterSettings decode(byte[] stored) {
+        JoinResponse message = parse(stored);
+        return of(message, RingCodec.decodeStored(ProtoValues.copyOf(message.getRing())));
+    }
+
+    /** The level that the ring in these bytes names, before {@link #decode} raises it. */
+    public static int levelIn(byte[] stored) {
+        return RingCodec.levelIn(ProtoValues.copyOf(parse(stored).getRing()));
+    }
+
+    private static JoinResponse parse(byte[] bytes) {
         try {
-            return of(JoinResponse.parseFrom(bytes));
+            return JoinResponse.parseFrom(bytes);
         } catch (InvalidProtocolBufferException malformed) {
             throw new IllegalArgumentException(malformed.getMessage(), malformed);
         }
@@ -93,8 +107,16 @@ public record ClusterSettings(
         return message.build();
     }
 
-    /** @throws IllegalArgumentException if the message is not one that members send */
+    /**
+     * For a message of another node.
+     *
+     * @throws IllegalArgumentException if the message is not one that members send, or its ring is below the oldest level
+     */
     public static ClusterSettings of(JoinResponse message) {
+        return of(message, RingCodec.decode(ProtoValues.copyOf(message.getRing())));
+    }
+
+    private static ClusterSettings of(JoinResponse message, RingState ring) {
         List<Bucket> buckets = new ArrayList<>();
         for (BucketSettings bucket : message.getBucketsList()) {
             buckets.add(new Bucket(
@@ -112,7 +134,7 @@ public record ClusterSettings(
         ReplicationSettings replication = message.getReplication();
         return new ClusterSettings(
                 new NodeId(message.getNode()),
-                RingCodec.decode(ProtoValues.copyOf(message.getRing())),
+                ring,
                 message.getClusterId(),
                 message.getClusterNumber(),
                 message.getClusterName(),

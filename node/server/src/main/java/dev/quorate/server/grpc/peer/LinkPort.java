@@ -62,7 +62,8 @@ public final class LinkPort {
     }
 
     void onRequest(ClusterGreeting from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
-        if (isLinkedWith(from)) {
+        // Such a cluster keeps its marks, and sends the records again after its upgrade.
+        if (isLinkedWith(from) && from.level() >= Feature.OLDEST_LEVEL) {
             core.router(loop.index()).onLinkRequest(from, request, timeout, answer);
         } else {
             answer.accept(PeerReply.Refused.NOT_READY);

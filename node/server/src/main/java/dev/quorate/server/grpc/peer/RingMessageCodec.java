@@ -222,7 +222,11 @@ final class RingMessageCodec {
 
     private static RingUpdate update(dev.quorate.proto.peer.v1.RingUpdate message) {
         return switch (message.getUpdateCase()) {
-            case RING -> new RingUpdate.Full(ring(message.getRing()));
+            case RING -> {
+                RingUpdate whole = RingUpdate.whole(ProtoValues.copyOf(message.getRing()));
+                var unused = continuable(whole.version());
+                yield whole;
+            }
             case CHANGES -> {
                 RingChanges changes = message.getChanges();
                 yield new RingUpdate.Incremental(new RingDelta(

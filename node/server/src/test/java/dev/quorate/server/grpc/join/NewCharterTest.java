@@ -18,7 +18,6 @@ import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.stub.StreamObserver;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -98,16 +97,25 @@ class NewCharterTest {
     }
 
     @Test
-    void aNewClusterReplacesDeadNodesUnlessAFounderRunsAnEarlierRelease() {
-        assertThat(replaceAfter(Feature.VACANCIES.level())).hasHours(2);
-        assertThat(replaceAfter(Feature.VACANCIES.level() - 1)).isZero();
+    void aNewClusterHasTheLevelOfItsFoundersAndReplacesDeadNodes() {
+        RingState ring = ClusterSettings.decode(
+                        drawn(charter(""), Feature.OLDEST_LEVEL).unsafeArray())
+                .ring();
+
+        assertThat(ring.level()).isEqualTo(Feature.OLDEST_LEVEL);
+        assertThat(ring.scaling().replaceAfter()).hasHours(2);
     }
 
-    private Duration replaceAfter(int level) {
-        return ClusterSettings.decode(drawn(charter(""), level).unsafeArray())
-                .ring()
-                .scaling()
-                .replaceAfter();
+    @Test
+    void aFounderWhoseReleaseIsBelowTheOldestLevelIsNamed() {
+        var founder = JoinCodec.newcomer(MembershipGrpcServiceTest.request()
+                .setLevel(Feature.OLDEST_LEVEL - 1)
+                .build());
+
+        var draft = charter("").draw(List.of(founder));
+
+        assertThat(draft.charter()).isEqualTo(Bytes.EMPTY);
+        assertThat(draft.objection()).contains(founder.peerAddress(), "install the same release");
     }
 
     private static Bytes drawn(NewCharter charter) {

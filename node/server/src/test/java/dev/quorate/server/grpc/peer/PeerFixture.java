@@ -8,6 +8,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -68,7 +69,7 @@ public final class PeerFixture {
                 Bytes.owning(new byte[16]),
                 List.of(new Bucket("default", 1, 2, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN)),
                 ReplicationConfig.DEFAULTS);
-        return ClusterIdentity.of(settings, () -> 0x1_0000_0001L, () -> true, ring, location);
+        return ClusterIdentity.of(settings, Feature.OLDEST_LEVEL, () -> 0x1_0000_0001L, () -> true, ring, location);
     }
 
     /** What the transport tells its node. */
