@@ -180,18 +180,6 @@ tests:
               next: kvctl cluster status
   - interval: 1m
     input_series:
-      - {series: 'quorate_storage_conversion_waits{job="quorate", instance="a"}', values: 0x4 1x20}
-    alert_rule_test:
-      - {alertname: QuorateConversionWaits, eval_time: 19m}
-      - alertname: QuorateConversionWaits
-        eval_time: 21m
-        exp_alerts:
-          - exp_labels: {job: quorate, instance: a, severity: warning}
-            exp_annotations:
-              summary: a cannot go on converting its data into sorted runs.
-              next: kvctl node status
-  - interval: 1m
-    input_series:
       - {series: 'quorate_hint_oldest_seconds{job="quorate", instance="a"}', values: 3500+60x5}
     alert_rule_test:
       - {alertname: QuorateHintsOld, eval_time: 1m}

@@ -111,13 +111,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has too little memory, or too low a limit of open files or memory maps, for its data."
           next: kvctl node status
-      - alert: QuorateConversionWaits
-        expr: quorate_storage_conversion_waits > 0
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} cannot go on converting its data into sorted runs."
-          next: kvctl node status
       - alert: QuorateHintsOld
         expr: quorate_hint_oldest_seconds > 3600
         labels: {severity: warning}

@@ -33,7 +33,7 @@ class FileAccessArchitectureTest {
                         "AdminCertificate RunningClusters ZstdLibrary NativeLibraries LuaLibrary",
                         // Temporary files and probes, which no later process reads.
                         "CertificateFile CommandMachines DevRunCommand NodeCalls DiskFault",
-                        "ArchiveRecording ScratchCluster ScratchFiles FileHoles",
+                        "ArchiveRecording ScratchCluster ScratchFiles",
                         // The clusters and samples of a benchmark, which end with it.
                         "RunningCluster CassandraCluster ValkeyCluster OtherStore PartCopies",
                         "BenchCompressionCommand CommitLogBenchmark",
@@ -43,7 +43,7 @@ class FileAccessArchitectureTest {
                         "FileLocks CursorFile UnfinishedBackup DirectoryLock ReaderTable SpareFile",
                         // The storage, which writes in place or syncs many changes at once, in an order of its own.
                         "DiskLogFiles SyncedMark RunFolder FileGrowth MainEnvironment LmdbTables UnreadablePages",
-                        "FormerData PartCopy PartRestore"));
+                        "FormatChange FormerData PartCopy PartRestore"));
     }
 
     @Test

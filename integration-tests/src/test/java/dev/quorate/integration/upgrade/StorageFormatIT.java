@@ -1,5 +1,6 @@
 package dev.quorate.integration.upgrade;
 
+import dev.quorate.core.ring.Feature;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens data of each storage format, and converts it to sorted runs. Never write an archive anew: a new format gets one of its own. */
+/** Migrates and opens data of each storage format. Never write an archive anew: a new format gets one of its own. */
 @ExtendWith(NodeLogs.class)
 final class StorageFormatIT {
     private static final Path ARCHIVES = Path.of(System.getProperty("repository"), "integration-tests/src/test/data");
@@ -79,7 +80,7 @@ final class StorageFormatIT {
             store.put("key-1", conflict.with("merged"));
             assertThat(store.get("key-1", ALL).value()).isEqualTo("merged");
 
-            convert();
+            upgrade();
             assertThat(store.get("key-1", ALL).value()).isEqualTo("merged");
             assertThat(store.get("doomed", ALL).isPresent()).isFalse();
             assertThat(store.scan(ScanOptions.DEFAULT.withPrefix("key-"))).hasSize(400);
@@ -106,7 +107,7 @@ final class StorageFormatIT {
     @Test
     void keepsTheBucketsAndExpiriesOfFormat3() throws Exception {
         open("3", 1);
-        convert();
+        upgrade();
 
         assertThat(kvctl("scan")).as("without the deleted and the expired key").isEqualTo("kept\tforever\n");
         assertThat(kvctl("get", "alice", "--bucket", "sessions", "-o", "json"))
@@ -121,7 +122,7 @@ final class StorageFormatIT {
     @Test
     void keepsTheUsersOfFormat4() throws Exception {
         open("4", 1);
-        convert();
+        upgrade();
         Files.writeString(folder.resolve("shop.token"), "qt_a_3JYobBINovDmaShkLXMF9AJqlcdJlrpvUQ-Rk8Haw");
 
         assertThat(kvctl("user", "ls")).containsPattern("shop +read default/ke +1 ");
@@ -133,7 +134,7 @@ final class StorageFormatIT {
     @Test
     void keepsTheAutoscalingSettingsOfFormat5() throws Exception {
         open("5", 1);
-        convert();
+        upgrade();
         assertThat(kvctl("autoscale", "status"))
                 .contains("least 1, most 7, capacity 4321, target 0.55, join-after 45s, leave-after 3h");
         assertThat(kvctl("get", "kept")).isEqualTo("forever\n");
@@ -143,7 +144,7 @@ final class StorageFormatIT {
     @Test
     void keepsTheBucketTypesAndDictionariesOfFormat6() throws Exception {
         open("6", 1);
-        convert();
+        upgrade();
 
         assertThat(kvctl("get", "k", "--bucket", "latest")).isEqualTo("new\n");
         assertThat(kvctl("get", "k", "--bucket", "linearizable", "-o", "json"))
@@ -292,6 +293,10 @@ final class StorageFormatIT {
                                 .formatted(member.clientAddress(), member.peerPort(), member.adminAddress()));
             }
             assertThat(yaml).contains(node.clientAddress());
+if (Integer.parseInt(format.split("-", 2)[0]) < Feature.OLDEST_LEVEL) {
+assertThat(yaml).contains("\nstorage:\n");
+yaml = yaml.replace("\nstorage:\n", "\nstorage:\n  migrateTo: " + Feature.LATEST_LEVEL + "\n");
+}
             Files.writeString(node.configuration(), yaml + Trial.PROMPT_HINTS);
         }
         cluster.startWithoutUpgrade();
@@ -303,27 +308,7 @@ final class StorageFormatIT {
                         .equals(cluster.seeds()));
     }
 
-    /** Raises the level, and writes and reads until all nodes have converted their records. */
-    private void convert() {
-        FutureTask<String> upgrade = new FutureTask<>(() -> kvctl("cluster", "upgrade", "--yes"));
-        try (QuorateClient client = cluster.client()) {
-            Bucket<String> store = client.bucket("default", Codec.utf8());
-            List<String> written = new ArrayList<>();
-            new Thread(upgrade).start();
-            await().pollInterval(Duration.ofMillis(100)).until(() -> {
-                String key = "meanwhile-" + written.size();
-                Starvation.outlast(() -> store.put(key, key));
-                written.add(key);
-                return upgrade.isDone()
-                        && upgrade.get() != null
-                        && cluster.nodes().stream().allMatch(node -> node.metric("storage_only_runs") == 1);
-            });
-            for (String key : written) {
-                assertThat(store.get(key).value()).isEqualTo(key);
-                Starvation.outlast(() -> store.delete(key));
-            }
-        }
-    }
+private void upgrade() { kvctl("cluster", "upgrade", "--yes"); }
 
     private String kvctl(String... arguments) {
         Map<String, String> environment =

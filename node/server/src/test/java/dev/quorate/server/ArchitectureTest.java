@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.server.app.NodeProcess;
+import dev.quorate.server.storage.engine.LmdbStorage;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -47,7 +48,7 @@ class ArchitectureTest {
                     "storage.lmdb",
                     "storage.damage",
                     "storage.space",
-                    "storage.conversion",
+                    "storage.migration",
                     "storage.snapshot",
                     "storage.engine")
             .map(name -> SERVER + "." + name)
@@ -106,6 +107,25 @@ class ArchitectureTest {
                     .resideInAPackage(order.get(later))
                     .check(CLASSES);
         }
+    }
+
+    /** So the running node knows no older form of its data. */
+    @Test
+    void onlyTheOpeningOfTheStorageUsesTheMigration() {
+        String migration = SERVER + ".storage.migration";
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(migration)
+                .and()
+                .doNotBelongToAnyOf(LmdbStorage.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(migration)
+                .check(CLASSES);
+        assertThat(CLASSES.get(LmdbStorage.class).getAccessesFromSelf())
+                .filteredOn(access -> access.getTargetOwner().getPackageName().equals(migration))
+                .extracting(access -> access.getOrigin().getName())
+                .containsOnly("open");
     }
 
     @Test
@@ -171,7 +191,7 @@ class ArchitectureTest {
                                 "DamagedRuns Merger RunCounts RunFile RunReader RunStore ValueGarbage",
                                 "ReadPool PartCopy Snapshots ByteProgress",
                                 "NodeStore StoreSession StoreJobs StoredAge PartUpload PartVerification NodeRestore",
-                                "Conversion ConversionReport MainEnvironment OldTree TableSizes",
+                                "FileShrinker MainEnvironment TableSizes",
                                 "Compactions LackOfRoom SpaceKeeper SpareFile",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort SocketBuffers",
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",

@@ -1,6 +1,5 @@
 package dev.quorate.server.app;
 
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.server.config.NodeSettings;
@@ -36,7 +35,7 @@ record Dismissal(@Nullable NodeStatus status, Comeback comeback, boolean hasTake
                     status == null && !mayHoldRecords && ownRing.version().isFirst();
             return isNewDisk ? Optional.of(FormerData.Fate.REPLACED) : Optional.empty();
         }
-        if (status == null || hasTakenPart || !ownRing.allows(Feature.DISKS)) {
+        if (status == null || hasTakenPart) {
             return Optional.empty();
         }
         return Optional.of(status == NodeStatus.LEFT ? FormerData.Fate.LEFT : FormerData.Fate.REMOVED);

@@ -12,6 +12,7 @@ import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.snapshot.RestoreFiles.NoPlanException;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.storage.DirectoryInUseException;
+import dev.quorate.server.storage.MigrationRefusedException;
 import dev.quorate.server.storage.damage.UnreadablePages;
 import dev.quorate.server.storage.engine.LmdbStorage;
 import dev.quorate.server.system.Daemons;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {Kvnode.RunCommand.class, Kvnode.Config.class, RestoreCommand.class},
         footer = {
             "",
-            "Exit codes: 0 stopped by a signal, 1 failure, 2 wrong options or configuration.",
+            "Exit codes: 0 stopped by a signal, 1 failure, 2 wrong options or configuration, or a refused migration.",
             "Environment variables override settings: QUORATE_STORAGE_DIR overrides storage.dir.",
             "",
             "Examples:",
@@ -135,6 +136,7 @@ public final class Kvnode extends CommandBase {
         return thrown instanceof PemException
                         || thrown instanceof FileLimitException
                         || thrown instanceof NoPlanException
+                        || thrown instanceof MigrationRefusedException
                 ? EXIT_USAGE
                 : EXIT_FAILURE;
     }

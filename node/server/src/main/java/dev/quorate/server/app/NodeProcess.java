@@ -10,7 +10,6 @@ import dev.quorate.core.membership.Timekeeper;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.peer.PeerTransport;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.Storage;
@@ -243,19 +242,23 @@ public final class NodeProcess implements AutoCloseable {
         ClusterSettingsLoader loader = new ClusterSettingsLoader(given);
         this.security = TransportSecurity.open(given, timing.certificates(), loop, metrics);
         this.access = new NodeAccess(given, security, loop, metrics);
-        this.storage = LmdbStorage.open(given.storage(), DiskFaults.of(System.getenv()), loop, metrics, fatal);
+        MonitoringPort port = new MonitoringPort(given, loop);
+        try {
+            // A migration may outlast the startup probe, and the replay of the log follows it.
+            this.storage =
+                    LmdbStorage.open(given.storage(), DiskFaults.of(System.getenv()), port::open, loop, metrics, fatal);
+        } catch (IOException | RuntimeException failed) {
+            port.close();
+            throw failed;
+        }
         Deque<Runnable> undo = new ArrayDeque<>();
         Function<List<Storage.Entry>, WriteBatch> forOneLoop = unknown -> new WriteBatch();
         try {
+            undo.push(port::close);
             security.watchFiles();
             undo.push(security::close);
             undo.push(access::close);
-            this.metricsListener = given.metricsListen().isEmpty()
-                    ? null
-                    : new MetricsListener(given.metricsListen().get().resolveToListen(), loop);
-            if (metricsListener != null) {
-                undo.push(metricsListener::close);
-            }
+            this.metricsListener = port.open();
             ClusterSettings cluster = loader.obtain(loop, security, access, storage.syncedLsn() > 0);
             this.self = cluster.node();
             start.named.accept(self);
@@ -307,7 +310,7 @@ public final class NodeProcess implements AutoCloseable {
             runOnLoop(network::followOwnRing);
             runOnLoop(() ->
                     security.followTime(core.shards().get(0).replica().node().clock()));
-            runOnLoop(() -> core.whole().ring().once(Feature.RUNS, storage::allowRuns));
+
             runOnLoop(monitoring::start);
             boolean mayHoldRecords = onLoop(core.whole().topology()::mayHoldRecords);
             onEachLoop(index -> {

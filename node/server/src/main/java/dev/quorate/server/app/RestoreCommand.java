@@ -100,6 +100,7 @@ final class RestoreCommand extends CommandBase {
         RestoredDirectory.fill(
                 directory,
                 cluster,
+                plan.snapshotLevel(),
                 part,
                 salvage,
                 new ByteProgress("restored", part == null ? 0 : part.files().bytes(), stderr()));

@@ -1,11 +1,11 @@
 package dev.quorate.server.app;
 
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.grpc.snapshot.PlannedPart;
 import dev.quorate.server.grpc.snapshot.RestoreFiles;
-import dev.quorate.server.metrics.MetricsListener;
 import dev.quorate.server.storage.snapshot.PartRestore;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
@@ -23,10 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class RestoredDirectory {
     private RestoredDirectory() {}
 
-    /** @param part null for a member that starts empty */
+    /**
+     * @param snapshotLevel of the ring as the snapshot has stored it
+     * @param part null for a member that starts empty
+     */
     static void fill(
             Path directory,
             ClusterSettings cluster,
+            int snapshotLevel,
             RestoreFiles.@Nullable ListedPart part,
             boolean salvage,
             LongConsumer progress)
@@ -37,7 +41,9 @@ final class RestoredDirectory {
             if (part != null) {
                 restore.bring(part.folder(), part.files(), salvage, progress);
             }
-            restore.store(RestoredRing.changes(cluster.ring()), cluster.ring().level());
+            // An earlier release would restore the same ring at the lower level, so it must stay away (rules.md U3).
+            int format = snapshotLevel < Feature.OLDEST_LEVEL ? Feature.LATEST_LEVEL : snapshotLevel;
+            restore.store(RestoredRing.changes(cluster.ring()), format);
             String disk =
                     Objects.requireNonNull(cluster.ring().node(cluster.node())).uuid();
             JoinedFile.writeUuid(directory, disk);
@@ -52,16 +58,14 @@ final class RestoredDirectory {
     }
 
     /** Completes a restore from the store whose part is fetched, if there is one. Call at each start, before the storage is opened. */
-    @SuppressWarnings("try")
     static void complete(NodeSettings settings, NettyEventLoop loop) throws IOException, IdentityException {
         Path directory = settings.storage().directory();
         PlannedPart part = PlannedPart.storedIn(directory).orElse(null);
         if (part != null && PartRestore.isUnderWay(directory)) {
-            // Large tables take a while, in which a liveness probe must pass.
-            try (MetricsListener probes = settings.metricsListen().isEmpty()
-                    ? null
-                    : new MetricsListener(settings.metricsListen().get().resolveToListen(), loop)) {
-                fill(directory, part.cluster(), part.fetched(), false, bytes -> {});
+            try (MonitoringPort port = new MonitoringPort(settings, loop)) {
+                // Large tables take a while, in which a liveness probe must pass.
+                var unused = port.open();
+                fill(directory, part.cluster(), part.snapshotLevel(), part.fetched(), false, bytes -> {});
             }
         }
         if (part != null && Files.exists(directory.resolve(IdentityFile.NAME))) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param diskLow whether values from clients are refused for lack of room
  * @param flushBlocked whether the last attempt to flush failed for lack of disk or map
  * @param shortage why values from clients are refused, with numbers and the next step; empty while they are taken
- * @param conversion null unless one is under way; likewise {@code compaction}
+ * @param compaction null unless one is under way
  * @param warnings limits of the machine that are too low for the data
  */
 public record StorageStats(
@@ -29,7 +29,7 @@ public record StorageStats(
         boolean flushBlocked,
         String shortage,
         FileUsage usage,
-        @Nullable ConversionProgress conversion,
+
         @Nullable CompactionProgress compaction,
         List<String> warnings) {
 
@@ -42,7 +42,4 @@ public record StorageStats(
 
     /** @param waitsFor why it does not go on; empty while it does */
     public record CompactionProgress(long doneBytes, long totalBytes, String waitsFor) {}
-
-    /** @param waitsFor why it does not go on, with the numbers and the next step; empty while it does */
-    public record ConversionProgress(long convertedBytes, long totalBytes, String waitsFor) {}
 }

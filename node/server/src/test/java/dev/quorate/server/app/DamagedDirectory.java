@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.admin.v1.AcceptLossRequest;
-import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
-import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
@@ -119,15 +116,6 @@ final class DamagedDirectory implements AutoCloseable {
                         + dictionary + "'}}\n");
         nodes.startAll(this::foundingYaml);
         connect(nodes.node(count));
-        awaitRuns();
-    }
-
-    /** Below that level, the records would be in {@code data.mdb}. */
-    private void awaitRuns() {
-        soon().until(() -> ClusterServiceGrpc.newBlockingStub(admin)
-                        .getCluster(GetClusterRequest.getDefaultInstance())
-                        .getLevel()
-                >= Feature.RUNS.level());
     }
 
     private static ConditionFactory soon() {
@@ -411,7 +399,6 @@ final class DamagedDirectory implements AutoCloseable {
             model.keySet().forEach(this::reportAsAbsent);
         }
         start();
-        awaitRuns();
     }
 
     private void reportAsAbsent(String key) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.RecoveringSlots;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ShardRange;
@@ -79,7 +80,7 @@ class DiskRescueTest {
                 usual.reads(),
                 1,
                 usual.closeTimeout(),
-                0);
+                Feature.LATEST_LEVEL);
         files = new RescueFiles(data, CLUSTER);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.admin.v1.AwaitSnapshotRequest;
 import dev.quorate.proto.admin.v1.AwaitSnapshotResponse;
 import dev.quorate.proto.admin.v1.BeginSnapshotRequest;
@@ -25,6 +26,7 @@ import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.server.storage.FileTree;
+import dev.quorate.server.storage.migration.OldDirectory;
 import dev.quorate.server.storage.snapshot.PartFolder;
 import dev.quorate.testing.FreePorts;
 import java.io.IOException;
@@ -71,7 +73,7 @@ class RestoreCommandTest {
             foundingFile = nodes.yaml(1);
             for (int number = 1; number <= 3; number++) {
                 int node = number;
-                awaitNodes().until(() -> nodes.metric(node, "quorate_storage_only_runs") == 1);
+                awaitNodes().until(() -> nodes.metric(node, "quorate_ring_levels_behind") == 0);
             }
             for (int key = 0; key < KEYS; key++) {
                 PutRequest put = PutRequest.newBuilder()
@@ -147,6 +149,11 @@ class RestoreCommandTest {
         assertThat(restore(2, plan, folder.resolve("archived/n2/data/snapshots/friday")))
                 .isZero();
         assertThat(restore(3, plan, "--node", "n3")).isZero();
+        for (int number = 1; number <= 3; number++) {
+            assertThat(OldDirectory.formatOf(folder.resolve("n" + number + "/data")))
+                    .as("earlier releases refuse n%d", number)
+                    .isEqualTo(Feature.LATEST_LEVEL);
+        }
 
         try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 3, "")) {
             nodes.startAll(this::joiningFile);

@@ -155,10 +155,6 @@ public final class NodeReport {
                     "kvctl node status"));
         }
         LargeGroups.problem(metrics).ifPresent(load::addProblems);
-        if (metrics.value("storage_conversion_waits") > 0) {
-            load.addProblems(Overview.condition(
-                    "The conversion of the node's data into sorted runs is waiting.", "kvctl node status"));
-        }
         if (metrics.value("lost_slots") + metrics.value("lost_records") > 0) {
             load.addProblems(Overview.condition(
                     "Keys without another replica were damaged, and fail until you accept their loss.",

@@ -126,6 +126,11 @@ public final class PlannedPart {
         }
     }
 
+    /** Call after {@link #cluster}, which checks the plan. */
+    public int snapshotLevel() {
+        return RestoreFiles.snapshotLevel(plan);
+    }
+
     /** Null for a member that starts empty. */
     public RestoreFiles.@Nullable ListedPart fetched() throws IOException {
         return hasPart() ? RestoreFiles.part(list()) : null;

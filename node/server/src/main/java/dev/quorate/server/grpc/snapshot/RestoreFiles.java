@@ -37,7 +37,11 @@ public final class RestoreFiles {
      * @param withParts the members that do not start empty
      */
     public record PlannedCluster(
-            String snapshotName, String snapshotId, ClusterSettings cluster, List<NodeId> withParts) {}
+            String snapshotName,
+            String snapshotId,
+            ClusterSettings cluster,
+            int snapshotLevel,
+            List<NodeId> withParts) {}
 
     /** A list. */
     public record ListedPart(
@@ -71,6 +75,7 @@ public final class RestoreFiles {
                     plan.getSnapshotName(),
                     plan.getSnapshotId(),
                     restored(plan),
+                    snapshotLevel(plan),
                     plan.getMembersList().stream()
                             .filter(SnapshotMember::getHasPart)
                             .map(member -> NodeId.parse(member.getNode()))
@@ -127,6 +132,11 @@ public final class RestoreFiles {
                 ProtoValues.copyOf(plan.getClusterKey()),
                 taken.buckets(),
                 taken.replication());
+    }
+
+    /** As the snapshot has stored it. The decoded ring is raised to the oldest level. */
+    static int snapshotLevel(RestorePlan plan) {
+        return ClusterSettings.levelIn(plan.getSettings().toByteArray());
     }
 
     /** The weight stays, since the member keeps its slots. */

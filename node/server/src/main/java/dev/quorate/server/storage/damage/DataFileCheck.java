@@ -64,6 +64,13 @@ final class DataFileCheck {
         return check;
     }
 
+    /** Reads only the facts and the list of the tables, and compares nothing with its checksums. */
+    static DataFileCheck ofFacts(TreePages pages, long lastPage) throws IOException {
+        DataFileCheck check = new DataFileCheck(pages, lastPage, false);
+        check.readFacts(pages.snapshots().get(0));
+        return check;
+    }
+
     /** What is damaged and can be replaced; empty for a sound file. */
     List<String> findings() {
         return findings;
@@ -87,7 +94,7 @@ final class DataFileCheck {
         return catalog.getOrDefault(TreePages.nameOf(table), TreeRecord.empty());
     }
 
-    /** Whether records lie in this file, as they do before their conversion. Of the three signs of that, one may be damaged. */
+    /** Whether records lie in this file, as they do before their migration. Of the three signs of that, one may be damaged. */
     boolean holdsRecords() {
         TreeRecord records = tree(Table.DATA);
         return Stream.of(
@@ -101,7 +108,7 @@ final class DataFileCheck {
 
     /** Such a file may have tables that a copy would leave out. */
     boolean isOfLaterRelease() {
-        return Fact.levelIn(facts) > Feature.LATEST_LEVEL;
+        return Fact.formatIn(facts) > Feature.LATEST_LEVEL;
     }
 
     private void run() throws IOException {

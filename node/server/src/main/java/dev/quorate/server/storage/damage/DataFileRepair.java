@@ -1,23 +1,17 @@
 package dev.quorate.server.storage.damage;
 
-import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
-import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.LmdbFile;
-import dev.quorate.server.storage.LmdbFile.FileHeader;
-import dev.quorate.server.storage.lmdb.RepairedFile;
 import dev.quorate.server.storage.lmdb.TableSums;
 import dev.quorate.server.storage.lmdb.TablesCopy;
-import dev.quorate.server.storage.lmdb.TreePages;
 import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import org.lmdbjava.LmdbException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,48 +57,25 @@ public final class DataFileRepair {
         if (LmdbFile.isAbsentOrEmpty(file)) {
             return TableSums.ofEmptyTables();
         }
-        FileHeader header = LmdbFile.header(file);
         Path asked = file.resolveSibling(CHECK_ALL);
-        boolean all = thorough || header.truncation() != null || Files.exists(asked);
-        try (TreePages pages = new TreePages(file, header.pageBytes())) {
-            DataFileCheck check = check(pages, header, all);
-            if (!check.findings().isEmpty() && !all) {
-                check = check(pages, header, true);
-            }
-            if (!check.findings().isEmpty() || header.truncation() != null) {
-                replace(pages, header, check);
+        try (DataFileReader stored = new DataFileReader(file)) {
+            String findings = stored.check(thorough || Files.exists(asked));
+            if (!findings.isEmpty()) {
+                replace(stored, findings);
             }
             Files.deleteIfExists(asked);
-            return check.sums();
+            return stored.sums();
         }
     }
 
-    private DataFileCheck check(TreePages pages, FileHeader header, boolean thorough) {
-        try {
-            return DataFileCheck.of(pages, header.lastPage(), thorough);
-        } catch (IOException irreplaceable) {
-            throw beyondRepair(header, String.valueOf(irreplaceable.getMessage()));
-        }
-    }
-
-    private CorruptStorageException beyondRepair(FileHeader header, String finding) {
-        return Objects.requireNonNullElseGet(
-                header.truncation(),
-                () -> new CorruptStorageException(file + " is damaged, and the node cannot repair it: " + finding
-                        + ". Next: " + DamageAdvice.START_EMPTY));
-    }
-
-    private void replace(TreePages pages, FileHeader header, DataFileCheck check) throws IOException {
-        String findings = check.findings().isEmpty() ? "it is truncated" : String.join("; ", check.findings());
-        if (check.holdsRecords() || check.isOfLaterRelease()) {
-            throw beyondRepair(header, findings);
+    private void replace(DataFileReader stored, String findings) throws IOException {
+        if (stored.holdsRecords() || stored.isOfLaterRelease()) {
+            throw stored.beyondRepair(findings);
         }
         Path folder = TablesCopy.folderBeside(file);
         TablesCopy.deleteBeside(file);
         try {
-            try (RepairedFile copy = new RepairedFile(DataDirectory.create(folder), mapBytes)) {
-                fill(copy, pages, check);
-            }
+            stored.copyTo(DataDirectory.create(folder), mapBytes, stored.facts());
             DurableFiles.rename(LmdbFile.ofEnvironment(folder), file);
         } catch (IOException | LmdbException failure) {
             throw new IOException(
@@ -119,18 +90,5 @@ public final class DataFileRepair {
                 "{} was damaged: {}. The node has replaced it by a copy of its sound tables, and no record is lost. Next: check the disk",
                 file,
                 findings);
-    }
-
-    private static void fill(RepairedFile copy, TreePages pages, DataFileCheck check) throws IOException {
-        for (Table table : Table.values()) {
-            if (table != Table.DATA && !check.lostTables().contains(table)) {
-                var unused = new TreeWalk(pages)
-                        .read(
-                                check.tree(table).root(),
-                                (key, entry) ->
-                                        copy.add(new TableMutation(table, key, Bytes.copyOf(pages.value(entry)))));
-            }
-        }
-        copy.finish(check.facts(), check.lostTables());
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.server.storage.engine;
 
-import dev.quorate.server.storage.runs.RunKind;
 import dev.quorate.server.storage.runs.RunStore;
 import dev.quorate.server.system.Daemons;
 import java.io.IOException;
@@ -82,7 +81,6 @@ final class CacheWarmer {
         beganNanos = nowNanos;
         negligible = runs.root().fileBytes() <= negligibleBytes;
         List<Path> files = runs.root().allListed().stream()
-                .filter(run -> run.info().kind() == RunKind.FILE)
                 .map(run -> runs.file(run.info().id()))
                 .toList();
         if (!files.isEmpty()) {

@@ -1,6 +1,5 @@
 package dev.quorate.server.storage.engine;
 
-import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
@@ -17,15 +16,12 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes frozen memory tables to LMDB, oldest first, on its own thread. The records become a run ({@link RunFlush}).
- * Below the level of runs they go into one B-tree: sorted, in transactions of a few megabytes, the last of which stores the
- * checkpoint. Tables arrive only after the log has synced their last batch; LMDB would otherwise hold what a crash takes from the log.
+ * Tables arrive only after the log has synced their last batch; LMDB would otherwise hold what a crash takes from the log.
  *
  * <p>Between two transactions it pauses as long as the last one took, so that the log gets at least half of the disk's time, because clients wait for its
  * syncs. It does not pause while another table waits.
@@ -45,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * transactions, each of which can use the pages that those before it gave back, then with the space that was set aside for this, and then waits
  * for room. Any other error ends the process.
  *
- * <p>With nothing to flush it manages space: it sets some aside, and while room is short, it packs pages that deletions have left nearly empty.
+ * <p>With nothing to flush it sets that space aside.
  */
 final class Flusher {
     private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
@@ -91,11 +86,6 @@ final class Flusher {
         /** The flusher has nothing to flush, or waits for room. Repeats at least once a second. */
         default void waiting() {}
 
-        /** Between two flushes. See {@code Conversion.begin}. */
-        default boolean switchToRuns(int loggedLevel) throws IOException {
-            return false;
-        }
-
         /** May delay the next attempt after a lack of room. */
         default void beforeRetry() throws InterruptedException {}
 
@@ -112,8 +102,6 @@ final class Flusher {
     private final Thread thread;
     private volatile boolean halted;
     // Of the flusher's thread.
-    private Bytes packFrom = Bytes.owning(new byte[] {0});
-    private LmdbTables.@Nullable Packed lastPacked;
     private int roundsWithoutSpace;
     private boolean waiting;
 
@@ -201,7 +189,7 @@ final class Flusher {
                     return;
                 } else {
                     events.waiting();
-                    events.switchToRuns(0);
+
                     waitMillis = lookAfterSpace();
                 }
             }
@@ -214,31 +202,9 @@ final class Flusher {
     }
 
     private void flushNow(List<MemoryTable> frozen, long checkpoint) throws IOException, InterruptedException {
-        if (writesRuns(frozen)) {
-            awaitRoomInRoot();
-            flushToRun(frozen, checkpoint, new PauseUnlessAwaited());
-            events.flushed(checkpoint);
-            return;
-        }
-        FlushPlan plan = FlushPlan.of(frozen);
-        while (!halted) {
-            List<TableMutation> changes = plan.next();
-            boolean last = !plan.hasNext();
-            long startNanos = System.nanoTime();
-            write(changes, last ? checkpoint : null);
-            if (last) {
-                events.flushed(checkpoint);
-                return;
-            }
-            if (queue.isEmpty()) {
-                TimeUnit.NANOSECONDS.sleep(Math.min(System.nanoTime() - startNanos, LONGEST_PAUSE_NANOS));
-            }
-        }
-    }
-
-    /** Below the level of runs, the former release must be able to read what is written (rules.md U1). */
-    private boolean writesRuns(List<MemoryTable> frozen) throws IOException {
-        return tables.usesRuns() || events.switchToRuns(RunFlush.levelIn(frozen));
+        awaitRoomInRoot();
+        flushToRun(frozen, checkpoint, new PauseUnlessAwaited());
+        events.flushed(checkpoint);
     }
 
     private void flushToRun(List<MemoryTable> frozen, long checkpoint, Pace pace)
@@ -256,12 +222,29 @@ final class Flusher {
      * these entries go ahead of the checkpoint, in small transactions. After a crash, the replay of the log writes them again (rules.md R2).
      */
     private void writeOrder(List<MemoryTable> frozen, Pace pace) throws IOException, InterruptedException {
-        FlushPlan plan = FlushPlan.of(frozen, EnumSet.of(Table.ORDER));
-        while (plan.hasNext()) {
+        Iterator<TableMutation> changes = Collections.emptyIterator();
+        Iterator<MemoryTable> loops = frozen.iterator();
+        while (true) {
+            List<TableMutation> transaction = new ArrayList<>();
+            long bytes = 0;
+            while (bytes < TRANSACTION_BYTES
+                    && transaction.size() < TRANSACTION_ENTRIES
+                    && (changes.hasNext() || loops.hasNext())) {
+                if (changes.hasNext()) {
+                    TableMutation change = changes.next();
+                    transaction.add(change);
+                    bytes += MemoryTable.payloadBytes(change);
+                } else {
+                    changes = loops.next().range(Table.ORDER, KeyRange.ALL);
+                }
+            }
+            if (transaction.isEmpty()) {
+                return;
+            }
             if (halted) {
                 throw new InterruptedException("halted");
             }
-            write(plan.next(), null);
+            write(transaction);
             tables.runs().disk().reached("wrote a part of the table order");
             pace.step();
         }
@@ -301,15 +284,7 @@ final class Flusher {
      */
     void flushBeforeStart(MemoryTable table) throws IOException {
         try {
-            if (writesRuns(List.of(table))) {
-                flushToRun(List.of(table), table.lastLsn(), Pace.FULL_SPEED);
-                return;
-            }
-            FlushPlan plan = FlushPlan.of(List.of(table));
-            do {
-                List<TableMutation> changes = plan.next();
-                write(changes, plan.hasNext() ? null : table.lastLsn());
-            } while (plan.hasNext());
+            flushToRun(List.of(table), table.lastLsn(), Pace.FULL_SPEED);
         } catch (InterruptedException stopped) {
             throw interrupted();
         }
@@ -333,22 +308,14 @@ final class Flusher {
         void run() throws IOException;
     }
 
-    /** In as many transactions as there is room for. Additions stay with the checkpoint, as in {@link FlushPlan}. */
-    private void write(List<TableMutation> changes, @Nullable Long checkpoint)
-            throws IOException, InterruptedException {
-        int divisible = (int)
-                changes.stream().filter(change -> !change.table().combining()).count();
-        int most = Math.max(1, changes.size());
-        int from = 0;
-        boolean done = false;
-        while (!done) {
-            int to = from + most >= divisible ? changes.size() : from + most;
-            List<TableMutation> part = changes.subList(from, to);
-            boolean last = to == changes.size();
-            @Nullable Exception full = tryOnce(() -> tables.commit(part, last ? checkpoint : null));
+    /** In as many transactions as there is room for. */
+    private void write(List<TableMutation> changes) throws IOException, InterruptedException {
+        int most = changes.size();
+        for (int from = 0; from < changes.size(); ) {
+            List<TableMutation> part = changes.subList(from, Math.min(changes.size(), from + most));
+            @Nullable Exception full = tryOnce(() -> tables.commit(part));
             if (full == null) {
-                from = to;
-                done = last;
+                from += part.size();
             } else if (most > SMALLEST_TRANSACTION) {
                 most = Math.max(SMALLEST_TRANSACTION, most / 8);
             } else {
@@ -391,7 +358,7 @@ final class Flusher {
         }
     }
 
-    /** Uses the spare file, what was set aside, and then what packing frees; when that is gone, waits, or fails before the start. */
+    /** Uses the spare file, and then what was set aside; when that is gone, waits, or fails before the start. */
     private void makeRoom(Exception full) throws IOException, InterruptedException {
         if (room.releaseSpare(full)) {
             return;
@@ -403,9 +370,7 @@ final class Flusher {
             }
             return;
         }
-        if (pack()) {
-            return;
-        }
+
         if (Thread.currentThread() != thread) {
             throw new IOException(
                     "LMDB has no room (" + full.getMessage() + "). Next: free space on " + disk.directory()
@@ -447,92 +412,11 @@ final class Flusher {
             }
             room.refused(full);
         }
-        return room.shortage() != null && pack() ? pauseMillis(startNanos) : IDLE_MILLIS;
-    }
-
-    /** Whether that made room. Then it goes on there; else the next attempt is elsewhere and later: deletions may be anywhere, or nowhere. */
-    private boolean pack() throws IOException {
-        if (tables.usesRuns()) {
-            return false;
-        }
-        lastPacked = null;
-        if (attempt(() -> lastPacked = tables.pack(packFrom)) != null
-                && tables.sizes().setAsideBytes() > 0) {
-            // It frees more than it takes.
-            roundsWithoutSpace = 1;
-            return attempt(() -> tables.giveBack(SET_ASIDE_STEP_BYTES)) == null;
-        }
-        LmdbTables.Packed packed = lastPacked;
-        if (packed == null || !packed.freed()) {
-            byte[] anywhere = new byte[Long.BYTES];
-            ThreadLocalRandom.current().nextBytes(anywhere);
-            packFrom = Bytes.owning(anywhere);
-            return false;
-        }
-        Bytes end = packed.end();
-        packFrom = end == null ? Bytes.owning(new byte[] {0}) : end;
-        return true;
+        return IDLE_MILLIS;
     }
 
     /** As long as the work took, so that the log has half of the disk. */
     private static long pauseMillis(long sinceNanos) {
         return TimeUnit.NANOSECONDS.toMillis(Math.min(System.nanoTime() - sinceNanos, LONGEST_PAUSE_NANOS));
-    }
-
-    /**
-     * Cuts the memory tables of a checkpoint into transactions, in the order of tables and keys. Nothing at all is one empty transaction. What combining tables add is in
-     * the last one, with the checkpoint: a crash before it adds nothing and replays everything, one after it neither repeats nor omits an
-     * addition.
-     */
-    static final class FlushPlan {
-        private final List<MemoryTable> frozen;
-        private final Set<Table> wanted;
-        private final Iterator<Iterator<TableMutation>> tables;
-        private final long transactionBytes;
-        private final int transactionEntries;
-        private Iterator<TableMutation> changes = Collections.emptyIterator();
-
-        FlushPlan(List<MemoryTable> frozen, Set<Table> wanted, long transactionBytes, int transactionEntries) {
-            this.frozen = frozen;
-            this.wanted = wanted;
-            this.tables = wanted.stream()
-                    .filter(each -> !each.combining())
-                    .flatMap(each -> frozen.stream().map(table -> table.range(each, KeyRange.ALL)))
-                    .iterator();
-            this.transactionBytes = transactionBytes;
-            this.transactionEntries = transactionEntries;
-        }
-
-        static FlushPlan of(List<MemoryTable> frozen) {
-            return of(frozen, EnumSet.allOf(Table.class));
-        }
-
-        static FlushPlan of(List<MemoryTable> frozen, Set<Table> wanted) {
-            return new FlushPlan(frozen, wanted, TRANSACTION_BYTES, TRANSACTION_ENTRIES);
-        }
-
-        boolean hasNext() {
-            while (!changes.hasNext() && tables.hasNext()) {
-                changes = tables.next();
-            }
-            return changes.hasNext();
-        }
-
-        List<TableMutation> next() {
-            List<TableMutation> transaction = new ArrayList<>();
-            long bytes = 0;
-            while (bytes < transactionBytes && transaction.size() < transactionEntries && hasNext()) {
-                TableMutation change = changes.next();
-                transaction.add(change);
-                bytes += MemoryTable.payloadBytes(change);
-            }
-            if (!hasNext()) {
-                wanted.stream()
-                        .filter(Table::combining)
-                        .flatMap(each -> frozen.stream().map(table -> table.range(each, KeyRange.ALL)))
-                        .forEach(additions -> additions.forEachRemaining(transaction::add));
-            }
-            return transaction;
-        }
     }
 }

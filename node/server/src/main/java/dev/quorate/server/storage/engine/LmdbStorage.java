@@ -20,6 +20,7 @@ import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.DirectoryLock;
 import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.LmdbFile;
+import dev.quorate.server.storage.MigrationListener;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.StorageStats;
 import dev.quorate.server.storage.lmdb.LmdbDamage;
@@ -28,6 +29,7 @@ import dev.quorate.server.storage.lmdb.TableScan;
 import dev.quorate.server.storage.memtable.Checkpoints;
 import dev.quorate.server.storage.memtable.MemoryTable;
 import dev.quorate.server.storage.memtable.MemoryTables;
+import dev.quorate.server.storage.migration.Migration;
 import dev.quorate.server.storage.runs.RunDisk;
 import dev.quorate.server.storage.snapshot.Snapshots;
 import dev.quorate.server.storage.space.Headroom;
@@ -69,8 +71,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>queue of the log or, while two tables are frozen, the active table above 50 %: background writes; above 75 %: clients; full: all
  *       (OVERLOADED)
- *   <li>the records are in the B-tree, and the memory tables may not fit into the rest of its map: values (OVERLOADED)
- *   <li>free disk and reusable pages below the reserve, or LMDB's map above 90 % ({@link Headroom}): values from clients and background writes
+ *   <li>free disk below the reserve, or LMDB's map above 90 % ({@link Headroom}): values from clients and background writes
  *       (STORAGE_FULL); deletions and merges go on, in the log's preallocated segments
  *   <li>the disk has nothing left, and LMDB goes on in what was set aside or in the room of the spare file: replicated values as well (STORAGE_FULL); deletions go on
  *   <li>the log cannot be written, or has no segment left and no room for another, or the flush is stuck on a full disk and memory is used up:
@@ -118,7 +119,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         this.checkpoints = shared.checkpoints;
         this.reads = shared.reads.ofLoop(loop);
         this.hadSeveralLoops = shared.tables.hasSeveralLoops();
-        this.formatAtStart = (int) shared.tables.level();
+        this.formatAtStart = shared.tables.format();
         this.largestBatchBytes = config.largestBatchBytes();
         this.appender = log.appender(loop, metrics);
         this.memory = memory;
@@ -148,7 +149,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         metrics.gauge("storage_checkpoint_lsn", "Log position stored in LMDB", () -> checkpointLsn);
         metrics.gauge("storage_synced_lsn", "Log position synced to disk", log::syncedLsn);
         metrics.gauge("log_segments", "Commit log files", log::segments);
-        shared.conversion.report().publish(metrics);
+
         tables.runs().counts().publish(metrics, tables.runs(), shared.merger);
         checkpoints.add(this);
         loop.execute(this::tick);
@@ -169,8 +170,8 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
 
     /**
      * Opens or creates the storage and recovers all writes that an earlier process acknowledged. Call it before the loop serves anything, not on the
-     * loop. Throws {@code CorruptStorageException} if synced bytes cannot be read, and {@code DirectoryInUseException} if another storage uses the
-     * directory.
+     * loop. Throws {@code CorruptStorageException} if synced bytes cannot be read, {@code DirectoryInUseException} if another storage uses the
+     * directory, and {@code MigrationRefusedException} if older data lacks the permission or the room for its migration.
      */
     public static LmdbStorage open(StorageConfig config, EventLoop loop, Metrics metrics, FatalErrors fatalErrors)
             throws IOException {
@@ -181,22 +182,24 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     public static LmdbStorage open(
             StorageConfig config,
             UnaryOperator<LogFiles> logDisk,
+            MigrationListener migration,
             EventLoop loop,
             Metrics metrics,
             FatalErrors fatalErrors)
             throws IOException {
-        return open(config, logDisk, loop, metrics, fatalErrors, RunDisk.REAL);
+        return open(config, logDisk, migration, loop, metrics, fatalErrors, RunDisk.REAL);
     }
 
     static LmdbStorage open(
             StorageConfig config, EventLoop loop, Metrics metrics, FatalErrors fatalErrors, RunDisk runDisk)
             throws IOException {
-        return open(config, UnaryOperator.identity(), loop, metrics, fatalErrors, runDisk);
+        return open(config, UnaryOperator.identity(), () -> {}, loop, metrics, fatalErrors, runDisk);
     }
 
     private static LmdbStorage open(
             StorageConfig config,
             UnaryOperator<LogFiles> logDisk,
+            MigrationListener migration,
             EventLoop loop,
             Metrics metrics,
             FatalErrors fatalErrors,
@@ -209,6 +212,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             DataDirectory.turnOffCopyOnWrite(config.directory());
             Path logDirectory = DataDirectory.create(config.directory().resolve("log"));
             DiskLogFiles files = new DiskLogFiles(logDirectory);
+            new Migration(config, files, runDisk).runIfNeeded(migration);
             SharedStorage shared = new SharedStorage(config, fatalErrors, lock, files, logDisk, runDisk);
             LmdbStorage storage = new LmdbStorage(shared, shared.replayed, loop, metrics);
             storage.beginAsFirst(metrics);
@@ -426,15 +430,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     }
 
     private @Nullable Pressure refusalOfValues() {
-        if (room.isUsedUp()) {
-            return Pressure.STORAGE_FULL;
-        }
-        return mapAwaitsFlush() ? Pressure.OVERLOADED : null;
-    }
-
-    /** Whether only a flush can show that the map has room for more. The other loops hold about as much as this one. */
-    private boolean mapAwaitsFlush() {
-        return !shared.tables.usesRuns() && !room.mapTakes(memory.bytes() * shared.loops.size());
+        return room.isUsedUp() ? Pressure.STORAGE_FULL : null;
     }
 
     /** How full the active table is while no other can take its place, else 0. */
@@ -492,7 +488,6 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                 room.isUsedUp(),
                 Objects.requireNonNullElse(room.shortage(), ""),
                 shared.space.usage(),
-                room.conversion(),
                 shared.space.compaction(),
                 shared.space.warnings());
     }
@@ -551,11 +546,6 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Call once the node has a ring with the level of runs on its disk. The ring with which it was founded or admitted is not in the storage. */
-    public void allowRuns() {
-        shared.conversion.allow();
-    }
-
     SharedStorage shared() {
         return shared;
     }
@@ -581,7 +571,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     }
 
     private void freezeIfFull() {
-        if ((memory.canFreeze() && memory.activeIsFull()) || (memory.frozen() == 0 && mapAwaitsFlush())) {
+        if (memory.canFreeze() && memory.activeIsFull()) {
             checkpoints.begin(this);
         }
     }

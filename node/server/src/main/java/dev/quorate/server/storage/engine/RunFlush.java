@@ -1,7 +1,5 @@
 package dev.quorate.server.storage.engine;
 
-import dev.quorate.core.model.Bytes;
-import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
@@ -20,16 +18,6 @@ import java.util.List;
  * {@link Table#ORDER} before.
  */
 record RunFlush(List<MemoryTable> frozen, long checkpoint) {
-    /** The storage format that these tables raise the node to; 0 if they do not. */
-    static int levelIn(List<MemoryTable> frozen) {
-        int level = 0;
-        for (MemoryTable table : frozen) {
-            TableMutation change = table.get(Table.META, Storage.FORMAT_ENTRY);
-            Bytes format = change == null ? null : change.value();
-            level = Math.max(level, format == null ? 0 : format.at(0));
-        }
-        return level;
-    }
 
     /** After a lack of room nothing has changed, and it may be called again. */
     void writeTo(LmdbTables tables, Pace pace) throws IOException {

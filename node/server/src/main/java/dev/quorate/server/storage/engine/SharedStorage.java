@@ -1,7 +1,6 @@
 package dev.quorate.server.storage.engine;
 
 import dev.quorate.core.model.Check;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -18,8 +17,6 @@ import dev.quorate.server.storage.DirectoryLock;
 import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.LmdbFile;
 import dev.quorate.server.storage.StorageConfig;
-import dev.quorate.server.storage.conversion.Conversion;
-import dev.quorate.server.storage.conversion.ConversionDisk;
 import dev.quorate.server.storage.damage.CheckedTables;
 import dev.quorate.server.storage.damage.DataFileRepair;
 import dev.quorate.server.storage.damage.Salvage;
@@ -35,6 +32,7 @@ import dev.quorate.server.storage.runs.Merger;
 import dev.quorate.server.storage.runs.RunDisk;
 import dev.quorate.server.storage.runs.RunFolder;
 import dev.quorate.server.storage.snapshot.Snapshots;
+import dev.quorate.server.storage.space.FileShrinker;
 import dev.quorate.server.storage.space.Headroom;
 import dev.quorate.server.storage.space.SpaceKeeper;
 import dev.quorate.server.system.DamageAdvice;
@@ -81,7 +79,7 @@ final class SharedStorage {
     final CommitLog log;
     final Flusher flusher;
     final Merger merger;
-    final Conversion conversion;
+
     final SpaceKeeper space;
     final Snapshots snapshots;
     final DamagedRuns damagedRuns;
@@ -97,6 +95,7 @@ final class SharedStorage {
     private final FatalErrors fatalErrors;
     private final DirectoryLock lock;
     private final DiskWatcher diskWatcher;
+    private final FileShrinker shrinker;
     private final AtomicBoolean failed = new AtomicBoolean();
     private volatile long flushedLsn;
 
@@ -147,10 +146,7 @@ final class SharedStorage {
             this.damagedRuns = new DamagedRuns(tables.runs(), merger, this::fatal);
             this.flusher = new Flusher(tables, disk, new FlushEvents());
             this.room = flusher.room();
-            this.conversion = new Conversion(
-                    tables, merger, ConversionDisk.of(disk, tables.sizes().pageBytes()), this::fatal);
-            merger.advise(conversion);
-            room.reportConversion(conversion.report()::progress);
+            this.shrinker = new FileShrinker(tables, disk, this::fatal);
             if (config.mapBytes() == 0) {
                 room.letMapFollowDisk();
             }
@@ -186,7 +182,7 @@ final class SharedStorage {
             flusher.start();
             tables.runs().suspect(salvage.damagedRuns());
             merger.start();
-            conversion.start();
+            shrinker.start();
             diskWatcher.start(tables, reads, log, room, () -> loops.forEach(LmdbStorage::roomIsShort));
         } catch (IOException | RuntimeException failure) {
             tables.close(0, List.of());
@@ -216,7 +212,7 @@ final class SharedStorage {
             // No run knows which of its references lead nowhere. Computing the leaves anew finds them all.
             lost.add(Table.MERKLE);
         }
-        if (salvage.isWanted() && tables.level() >= Feature.GROUPS.level()) {
+        if (salvage.isWanted()) {
             // A flush deletes entries before its checkpoint. If the log is given up, their records are back.
             lost.add(Table.ORDER);
         }
@@ -322,11 +318,6 @@ final class SharedStorage {
         }
 
         @Override
-        public boolean switchToRuns(int loggedLevel) throws IOException {
-            return conversion.begin(loggedLevel);
-        }
-
-        @Override
         public void waiting() {
             merger.wake();
         }
@@ -371,7 +362,7 @@ final class SharedStorage {
         space.close();
         scratch.close();
         flusher.halt();
-        conversion.stop();
+        shrinker.stop();
         merger.stop();
         damagedRuns.close();
         boolean logClosed = log.close(timeoutMillis);
@@ -415,10 +406,8 @@ final class SharedStorage {
         return finding == null ? UnreadablePages.explain(config.directory(), thrown) : withAdvice(finding);
     }
 
-    /** A start repairs the file only if it holds no records. */
     private CorruptStorageException withAdvice(Throwable finding) {
-        Path file = LmdbFile.in(config.directory());
-        return tables.isTreeEmpty() ? DataFileRepair.askOfNextStart(file, finding) : LmdbDamage.of(file, finding);
+        return DataFileRepair.askOfNextStart(LmdbFile.in(config.directory()), finding);
     }
 
     private long mapBytes() throws IOException {

@@ -44,9 +44,26 @@ public enum Fact {
                 : found.asReadOnlyBuffer().getLong();
     }
 
-    /** The stored format, which is the level of the ring, among entries that were read without LMDB. */
-    public static long levelIn(Map<Bytes, Bytes> facts) {
-        return FORMAT.in(facts) % LmdbTables.SEVERAL_LOOPS;
+    /** The storage format without the mark of several loops, among entries that were read without LMDB. */
+    public static int formatIn(Map<Bytes, Bytes> facts) {
+        return (int) (FORMAT.in(facts) % LmdbTables.SEVERAL_LOOPS);
+    }
+
+    /** Keeps the mark of several loops. */
+    public static void putFormatAmong(Map<Bytes, Bytes> facts, int format) {
+        FORMAT.putAmong(facts, FORMAT.in(facts) - formatIn(facts) + format);
+    }
+
+    /** A format never falls. Keeps the mark of several loops. */
+    static void raiseFormat(MainEnvironment main, Txn<ByteBuffer> txn, int format) {
+        long stored = FORMAT.get(main, txn);
+        FORMAT.put(main, txn, stored + Math.max(0, format - stored % LmdbTables.SEVERAL_LOOPS));
+    }
+
+    void putAmong(Map<Bytes, Bytes> facts, long value) {
+        facts.put(
+                Bytes.utf8(key),
+                Bytes.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(value).flip()));
     }
 
     long get(MainEnvironment main, Txn<ByteBuffer> txn) {

@@ -33,12 +33,12 @@ public final class LackOfRoom {
     private @Nullable Exception latest;
     private long latestNanos;
 
-    LackOfRoom(Path directory) {
+    public LackOfRoom(Path directory) {
         this.directory = directory;
     }
 
     /** The error that shows that a write failed for lack of room; null if it failed for another reason. */
-    synchronized @Nullable Exception behind(Exception failure) {
+    public synchronized @Nullable Exception behind(Exception failure) {
         if (failure instanceof Env.MapFullException) {
             return failure;
         }

@@ -58,7 +58,7 @@ public final class LmdbReader {
         }
         enter();
         try {
-            if (isInRuns(table)) {
+            if (table == Table.DATA) {
                 return runs.get(wanted);
             }
             MainEnvironment main = tables.environment();
@@ -82,7 +82,7 @@ public final class LmdbReader {
         Table table = scan.table();
         enter();
         try {
-            if (isInRuns(table)) {
+            if (table == Table.DATA) {
                 Set<Integer> bucketIds = scan.bucketIds();
                 Page page = bucketIds == null ? null : BucketScan.page(runs, bucketIds, scan.range(), scan.budget());
                 if (page == null) {
@@ -150,7 +150,7 @@ public final class LmdbReader {
     public boolean isKnownAbsent(Table table, Bytes wanted) {
         enter();
         try {
-            return isInRuns(table) && runs.isKnownAbsent(wanted);
+            return table == Table.DATA && runs.isKnownAbsent(wanted);
         } finally {
             exit();
         }
@@ -160,11 +160,7 @@ public final class LmdbReader {
         runs.expectMemory();
     }
 
-    private boolean isInRuns(Table table) {
-        return table == Table.DATA && tables.usesRuns();
-    }
-
-    /** Reads of the main environment count for {@link RunStore#awaitReaders} too, since its B-tree of records may become a run meanwhile. */
+    /** Reads of the main environment count for {@link RunStore#awaitReaders} too, since a {@link TablesCopy} closes it after them. */
     private void enter() {
         gate.enter();
         runs.enter();

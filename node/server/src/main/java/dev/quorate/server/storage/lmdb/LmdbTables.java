@@ -1,6 +1,7 @@
 package dev.quorate.server.storage.lmdb;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
@@ -17,7 +18,6 @@ import dev.quorate.server.storage.runs.RunFile;
 import dev.quorate.server.storage.runs.RunFolder;
 import dev.quorate.server.storage.runs.RunHost;
 import dev.quorate.server.storage.runs.RunInfo;
-import dev.quorate.server.storage.runs.RunKind;
 import dev.quorate.server.storage.runs.RunStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,7 +44,7 @@ import org.lmdbjava.Txn;
  * The tables on disk: one LMDB environment with a database per {@link Table}, and one named {@code storage} for each {@link Fact} and for the
  * {@link SetAsidePages}.
  *
- * <p>Every commit is fully synchronous. The flusher and the merges write, one at a time. From the level of runs on, the records are in
+ * <p>Every commit is fully synchronous. The flusher and the merges write, one at a time. The records are in
  * {@link #runs}, and this environment has their {@link Manifest}. Reads go
  * through {@link LmdbReader}s; closing waits for those that are under way, since LMDB unmaps its file under them otherwise.
  */
@@ -60,8 +60,7 @@ public final class LmdbTables {
     private final Path file;
     private final long mapBytes;
     private final boolean readAhead;
-    private final RunPreparation preparation;
-    private final OldTree oldTree;
+
     private final TableSizes sizes;
     private final NativeCalls calls = new NativeCalls();
     private final NativeCalls.Gate writes = calls.newGate();
@@ -86,9 +85,7 @@ public final class LmdbTables {
     private final SetAsidePages setAside;
     private final MutationWriter writer = new MutationWriter();
 
-    private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk, RunPreparation preparation)
-            throws IOException {
-        this.preparation = preparation;
+    private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk) throws IOException {
         this.file = LmdbFile.ofEnvironment(directory);
         this.mapBytes = mapBytes;
         this.roomErrors = new LackOfRoom(directory);
@@ -96,7 +93,7 @@ public final class LmdbTables {
         this.runs = new RunStore(new RunFolder(directory, disk), new HostOfRuns());
         this.readAhead = readAhead;
         this.main = new MainEnvironment(directory, mapBytes, readAhead);
-        this.oldTree = new OldTree(main, runs, file);
+
         try {
             this.sizes = new TableSizes(main);
         } catch (RuntimeException failure) {
@@ -127,7 +124,7 @@ public final class LmdbTables {
             if (LmdbFile.isAbsentOrEmpty(file)) {
                 MainEnvironment.create(file, mapBytes);
             }
-            tables = new LmdbTables(directory, mapBytes, readAhead, disk, preparation);
+            tables = new LmdbTables(directory, mapBytes, readAhead, disk);
         } catch (LmdbException failure) {
             String message = "LMDB cannot open " + file + ": ";
             @Nullable Exception full = DiskSpace.lackOfRoom(directory, failure);
@@ -148,7 +145,7 @@ public final class LmdbTables {
                             + Feature.LATEST_LEVEL + ". Next: install the release that wrote it");
         }
         try {
-            tables.openRuns();
+            tables.openRuns(preparation);
         } catch (IOException | RuntimeException failure) {
             tables.close(0, List.of());
             throw failure;
@@ -156,10 +153,16 @@ public final class LmdbTables {
         return tables;
     }
 
-    private void openRuns() throws IOException {
+    private void openRuns(RunPreparation preparation) throws IOException {
+        List<RunInfo> listed;
         try (Txn<ByteBuffer> txn = main.env.txnRead()) {
-            runs.open(manifest.read(txn, main.facts), manifest.exists(txn, main.facts));
+            Check.state(database(Table.DATA).stat(txn).entries == 0, "%s has records that were not migrated", file);
+            listed = manifest.read(txn, main.facts);
         }
+        for (RunInfo run : listed) {
+            preparation.prepare(runs.file(run.id()), run);
+        }
+        runs.open(listed);
         // A new environment beside runs has replaced a lost one, which an operator may still put back.
         if (lastStartId() != 0) {
             runs.deleteUnlisted();
@@ -167,14 +170,7 @@ public final class LmdbTables {
     }
 
     private Run openRun(RunInfo info) throws IOException {
-        if (info.kind() == RunKind.TREE) {
-            return oldTree.open(info);
-        }
         Path runFile = runs.file(info.id());
-        if (!runs.isInUse()) {
-            // Only the runs of the manifest are opened before then.
-            preparation.prepare(runFile, info);
-        }
         try {
             return RunFile.open(runFile, info);
         } catch (LmdbException failure) {
@@ -217,38 +213,9 @@ public final class LmdbTables {
         return runs;
     }
 
-    /** From any thread: whether {@link Table#DATA} is in the runs. */
-    public boolean usesRuns() {
-        return runs.isInUse();
-    }
-
-    /** The stored format, which is the level of the ring. */
-    public long level() {
-        return fact(Fact.FORMAT) % SEVERAL_LOOPS;
-    }
-
-    public boolean isTreeEmpty() {
-        return sizes.oldTreeBytes() == 0;
-    }
-
-    public OldTree oldTree() {
-        return oldTree;
-    }
-
-    public synchronized long oldTreeEntries() {
-        try (Txn<ByteBuffer> txn = main.env.txnRead()) {
-            return database(Table.DATA).stat(txn).entries;
-        }
-    }
-
-    public synchronized TreePages.TreeRoot oldTreeRoot() throws IOException {
-        try (TreePages pages = openPages()) {
-            return pages.records();
-        }
-    }
-
-    public TreePages openPages() throws IOException {
-        return new TreePages(file, sizes.pageBytes());
+    /** The storage format: the highest level that a stored ring has had, or that a migration has given the directory. */
+    public int format() {
+        return (int) (fact(Fact.FORMAT) % SEVERAL_LOOPS);
     }
 
     public Path file() {
@@ -338,7 +305,8 @@ public final class LmdbTables {
         growth.makeRoom(main);
         try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
             if (isNew) {
-                Fact.FORMAT.put(main, txn, Fact.FIRST_FORMAT);
+                // A founder stores no ring until the first one changes. Until then, only the format shows its level.
+                Fact.raiseFormat(main, txn, Feature.OLDEST_LEVEL);
             }
             Fact.START_ID.put(main, txn, startId);
             Fact.CLOSED_CLEANLY.put(main, txn, 0);
@@ -361,7 +329,7 @@ public final class LmdbTables {
         try {
             growth.makeRoom(main);
             try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
-                Fact.FORMAT.put(main, txn, level(txn) + SEVERAL_LOOPS);
+                Fact.FORMAT.put(main, txn, format(txn) + SEVERAL_LOOPS);
                 sizes.commitAndMeasure(main, txn);
             }
             severalLoops = true;
@@ -370,7 +338,7 @@ public final class LmdbTables {
         }
     }
 
-    private long level(Txn<ByteBuffer> txn) {
+    private long format(Txn<ByteBuffer> txn) {
         return Fact.FORMAT.get(main, txn) % SEVERAL_LOOPS;
     }
 
@@ -381,12 +349,12 @@ public final class LmdbTables {
         }
     }
 
-    /** One transaction. {@code checkpoint} is stored with it unless null. */
-    public void commit(List<TableMutation> changes, @Nullable Long checkpoint) throws IOException {
-        commit(changes, checkpoint, false, txn -> {});
+    /** One transaction, which leaves the checkpoint as it is. */
+    public void commit(List<TableMutation> changes) throws IOException {
+        commit(changes, null, false, txn -> {});
     }
 
-    /** As {@link #commit}, with a change of the manifest. Only for {@link RunStore#commit}. */
+    /** One transaction with a change of the manifest, and with the checkpoint unless that is null. Only for {@link RunStore#commit}. */
     public void commitRuns(
             List<RunInfo> removed, List<RunInfo> added, List<TableMutation> changes, @Nullable Long checkpoint)
             throws IOException {
@@ -417,7 +385,7 @@ public final class LmdbTables {
                     Fact.CLOSED_CLEANLY.put(main, txn, closedCleanly ? 1 : 0);
                 }
                 if (closedCleanly && severalLoops && !hasEntriesOfLoops(txn)) {
-                    Fact.FORMAT.put(main, txn, level(txn));
+                    Fact.FORMAT.put(main, txn, format(txn));
                 }
                 sizes.commitAndMeasure(main, txn);
             }
@@ -428,11 +396,12 @@ public final class LmdbTables {
     }
 
     private void write(Txn<ByteBuffer> txn, TableMutation change) {
+        Check.argument(change.table() != Table.DATA, "records belong into runs");
         observer.accept(change);
         writer.write(main, txn, change);
         Bytes bytes = change.value();
         if (bytes != null && change.table() == Table.META && change.key().equals(Storage.FORMAT_ENTRY)) {
-            Fact.FORMAT.put(main, txn, Math.max(level(txn), bytes.at(0)) + (severalLoops ? SEVERAL_LOOPS : 0));
+            Fact.raiseFormat(main, txn, bytes.at(0));
         }
     }
 
@@ -475,30 +444,6 @@ public final class LmdbTables {
     public long mapBytes() {
         return mapBytes;
     }
-
-    /** Packs the {@link TreeStretch} that begins there. Changes nothing where that would free less than a third of its pages. */
-    public synchronized Packed pack(Bytes from) throws IOException {
-        if (usesRuns()) {
-            // rules.md U2
-            return new Packed(false, null);
-        }
-        writes.enter();
-        try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
-            TreeStretch stretch =
-                    TreeStretch.read(txn, database(Table.DATA), MainEnvironment.direct(from), sizes.pageBytes());
-            boolean worthIt = stretch.pack(txn, database(Table.DATA), sizes.pageBytes());
-            if (worthIt) {
-                growth.makeRoom(main, stretch.entries().size(), stretch.bytes());
-                sizes.commitAndMeasure(main, txn);
-            }
-            return new Packed(worthIt, stretch.end());
-        } finally {
-            writes.exit();
-        }
-    }
-
-    /** Whether that freed pages, and where the stretch ended; null at the end of the table. */
-    public record Packed(boolean freed, @Nullable Bytes end) {}
 
     public LmdbReader newReader() {
         return new LmdbReader(this, calls.newGate());

@@ -21,7 +21,7 @@ public final class ReadAhead {
     private static final Path MAPS = Path.of("/proc/self/maps");
 
     private final Path file;
-    // The inode for which read-ahead was turned off. A conversion replaces the file, and so its map.
+    // The inode for which read-ahead was turned off. A TablesCopy replaces the file, and so its map.
     private @Nullable Object offFor;
     private boolean unavailable;
 

@@ -14,8 +14,8 @@ import java.util.Set;
 import org.lmdbjava.Txn;
 
 /**
- * Writes a new {@code data.mdb} from the entries that a repair reads out of a damaged one. The new file has checksums of its own, and names the tables
- * that were lost, so that the node rebuilds them. For one thread and one repair.
+ * Writes a new {@code data.mdb} from the entries that a repair or a migration reads out of the present one. The new file has checksums of its own, and names the tables
+ * that were lost, so that the node rebuilds them. For one thread and one copy.
  */
 public final class RepairedFile implements AutoCloseable {
     private static final int ENTRIES_OF_A_TRANSACTION = 16_384;
@@ -43,7 +43,7 @@ public final class RepairedFile implements AutoCloseable {
         }
     }
 
-    /** Stores the facts of the damaged file, adds these tables to those that it had already lost, and syncs the new file. */
+    /** Stores the facts of the former file, adds these tables to those that it had already lost, and syncs the new file. */
     public void finish(Map<Bytes, Bytes> facts, Set<Table> lost) throws IOException {
         long lostTables = Fact.LOST_TABLES.in(facts);
         for (Table table : lost) {

@@ -13,22 +13,22 @@ import org.lmdbjava.Txn;
 public final class RestoredTables {
     private static final long ROOM_BYTES = 1L << 30;
 
-    /** In place of the id of a start, so that the first real one does not take the file for a new one and lower its format. */
+    /** In place of the id of a start, so that the first real one does not take the file for a new one . */
     private static final long NO_START = 1;
 
     private RestoredTables() {}
 
     /**
      * @param folder has the verified copy as its data file, or none
-     * @param level of the ring, which the changes store
+     * @param format applies unless the copy has a higher one
      */
-    public static void prepare(Path folder, WriteBatch changes, int level) throws IOException {
+    public static void prepare(Path folder, WriteBatch changes, int format) throws IOException {
         Path file = LmdbFile.ofEnvironment(folder);
         boolean isNew = Files.notExists(file);
         try {
             MainEnvironment main = new MainEnvironment(folder, (isNew ? 0 : Files.size(file)) + ROOM_BYTES, false);
             try {
-                change(main, changes, level, isNew);
+                change(main, changes, format, isNew);
                 main.extendAndSync(file);
             } finally {
                 main.close();
@@ -38,13 +38,12 @@ public final class RestoredTables {
         }
     }
 
-    private static void change(MainEnvironment main, WriteBatch changes, int level, boolean isNew) {
+    private static void change(MainEnvironment main, WriteBatch changes, int format, boolean isNew) {
         try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
             main.sums.beginWith(isNew ? TableSums.ofEmptyTables() : main.sums.stored(main, txn));
             MutationWriter writer = new MutationWriter();
             changes.changes().forEach(change -> writer.write(main, txn, change));
-            boolean severalLoops = Fact.FORMAT.get(main, txn) > LmdbTables.SEVERAL_LOOPS;
-            Fact.FORMAT.put(main, txn, level + (severalLoops ? LmdbTables.SEVERAL_LOOPS : 0));
+            Fact.raiseFormat(main, txn, format);
             if (isNew) {
                 Fact.START_ID.put(main, txn, NO_START);
             }

@@ -1,15 +1,12 @@
 package dev.quorate.server.storage.lmdb;
 
 import dev.quorate.core.storage.Table;
-import dev.quorate.server.system.DiskBlocks;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
 /**
- * Counts the used, free and reserved pages of {@code data.mdb}, as of the last commit and the last step of the conversion. Any thread may read the
+ * Counts the used, free and reserved pages of {@code data.mdb}, as of the last commit . Any thread may read the
  * figures, without a transaction.
  */
 public final class TableSizes {
@@ -24,26 +21,20 @@ public final class TableSizes {
     private volatile long setAsideBytes;
 
     private volatile long orderBytes;
-    private volatile long oldTreeBytes;
-    private volatile long convertedBytes;
-    private volatile long holeBytes;
 
     TableSizes(MainEnvironment main) {
         this.pageBytes = main.env.stat().pageSize;
         measureAnew(main);
     }
 
-    /** For a file that was just opened or installed, of which nothing counts as converted. */
+    /** For a file that was just opened or installed. */
     void measureAnew(MainEnvironment main) {
         measureExtent(main);
         try (Txn<ByteBuffer> txn = main.env.txnRead()) {
             treeBytes = treeBytes(main, txn);
             setAsideBytes = setAsideBytes(main, txn);
             orderBytes = bytesOf(Table.ORDER, main, txn);
-            oldTreeBytes = bytesOf(Table.DATA, main, txn);
         }
-        convertedBytes = 0;
-        holeBytes = 0;
     }
 
     /** The figures change only if the commit succeeds. */
@@ -51,32 +42,22 @@ public final class TableSizes {
         long used = treeBytes(main, txn);
         long setAside = setAsideBytes(main, txn);
         long order = bytesOf(Table.ORDER, main, txn);
-        long records = bytesOf(Table.DATA, main, txn);
+
         main.sums.commit(main, txn);
         orderBytes = order;
-        oldTreeBytes = records;
+
         treeBytes = used;
         setAsideBytes = setAside;
         measureExtent(main);
-    }
-
-    /** That much of the old tree no longer counts as data. */
-    public void accountForConversion(Path file, long bytes) throws IOException {
-        convertedBytes = bytes;
-        holeBytes = Math.max(0, extentBytes - DiskBlocks.allocatedBytes(file));
     }
 
     public int pageBytes() {
         return pageBytes;
     }
 
+    /** What the file takes on the disk. */
     public long extentBytes() {
         return extentBytes;
-    }
-
-    /** The pages of the B-tree of records, converted or not. */
-    public long oldTreeBytes() {
-        return oldTreeBytes;
     }
 
     /** The pages of {@link Table#ORDER}. */
@@ -84,13 +65,9 @@ public final class TableSizes {
         return orderBytes;
     }
 
-    public long otherTablesBytes() {
-        return Math.max(0, treeBytes - oldTreeBytes);
-    }
-
-    /** What the conversion has punched out of the file. */
-    public long holeBytes() {
-        return holeBytes;
+    /** The pages in use, with those that are set aside. */
+    public long treeBytes() {
+        return treeBytes;
     }
 
     /** Bytes of the file that were used and are free: they take data without any free disk. */
@@ -100,12 +77,7 @@ public final class TableSizes {
 
     /** Bytes of the file that hold data. */
     public long liveMainBytes() {
-        return Math.max(0, treeBytes - convertedBytes - setAsideBytes);
-    }
-
-    /** What the file takes on the disk. */
-    public long mainFileBytes() {
-        return Math.max(0, extentBytes - holeBytes());
+        return Math.max(0, treeBytes - setAsideBytes);
     }
 
     public long setAsideBytes() {

@@ -25,7 +25,7 @@ import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 
 /**
- * Replaces {@code data.mdb}, which never shrinks, by a copy without the old tree and without free pages. Flushes go on meanwhile: the keys that they change
+ * Replaces {@code data.mdb}, which never shrinks, by a copy without free pages. Flushes go on meanwhile: the keys that they change
  * are copied again, and only the last step holds them up. For one thread and one attempt.
  */
 public final class TablesCopy {
@@ -54,7 +54,6 @@ public final class TablesCopy {
         this.tables = tables;
         this.source = tables.environment();
         this.folder = folderBeside(tables.file());
-        unfinished.remove(Table.DATA);
     }
 
     /** Where a copy is written until it takes the place of the file. */
@@ -75,7 +74,7 @@ public final class TablesCopy {
         }
     }
 
-    /** Call when the manifest lists no range of the old tree. Returns false if the copy could not keep up; then, as after a lack of room, nothing has changed. */
+    /**  Returns false if the copy could not keep up; then, as after a lack of room, nothing has changed. */
     public boolean replaceFile(Pace pace) throws IOException {
         try {
             MainEnvironment copy = tables.newEnvironment(DataDirectory.create(folder));
@@ -186,7 +185,7 @@ public final class TablesCopy {
                 var unused = append(source.facts, from, copy.facts, to);
             } while (resumeAt != null);
             for (Table table : Table.values()) {
-                long wanted = table == Table.DATA ? 0 : source.database(table).stat(from).entries;
+                long wanted = source.database(table).stat(from).entries;
                 long copied = copy.database(table).stat(to).entries;
                 Check.state(copied == wanted, "the copy of table %s has %d of %d entries", table, copied, wanted);
             }

@@ -35,12 +35,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells on which pages of {@code data.mdb} a tree lies, which LMDB does not. It reads the file and not the map, so a punched page is only zeros. One thread
+ * Tells on which pages of {@code data.mdb} a tree lies, which LMDB does not. It reads the file and not the map, so a damaged page cannot end the process. One thread
  * may use it, on trees that nothing writes meanwhile. {@code LmdbLayout} describes the pages.
  */
 public final class TreePages implements AutoCloseable {
@@ -108,13 +107,12 @@ public final class TreePages implements AutoCloseable {
         }
     }
 
-    private final Path path;
     private final RandomAccessFile file;
     private final long fileBytes;
     private final int pageBytes;
 
     public TreePages(Path path, int pageBytes) throws IOException {
-        this.path = path;
+
         this.fileBytes = Files.size(path);
         this.file = new RandomAccessFile(path.toFile(), "r");
         this.pageBytes = pageBytes;
@@ -130,12 +128,6 @@ public final class TreePages implements AutoCloseable {
         return Bytes.utf8(MainEnvironment.FACTS);
     }
 
-    private ByteBuffer meta() throws IOException {
-        ByteBuffer first = read(0, pageBytes);
-        ByteBuffer second = read(pageBytes, pageBytes);
-        return first.getLong(META_TRANSACTION_AT) >= second.getLong(META_TRANSACTION_AT) ? first : second;
-    }
-
     /** Those of both meta pages, the present one first. Not during a write. */
     public List<Snapshot> snapshots() throws IOException {
         return Stream.of(read(0, pageBytes), read(pageBytes, pageBytes))
@@ -145,60 +137,6 @@ public final class TreePages implements AutoCloseable {
                         TreeRecord.at(meta, META_CATALOG_AT)))
                 .sorted(Comparator.comparingLong(Snapshot::transaction).reversed())
                 .toList();
-    }
-
-    /** Not during a write. */
-    public long lastTransaction() throws IOException {
-        return meta().getLong(META_TRANSACTION_AT);
-    }
-
-    /** Maps the number of a transaction to a count and so many page numbers, all u64. Not during a write. */
-    public TreeRoot freeList() throws IOException {
-        return TreeRoot.at(meta(), META_FREE_LIST_AT);
-    }
-
-    /** Not during a write. */
-    TreeRoot records() throws IOException {
-        Bytes name = nameOf(Table.DATA);
-        for (long leaf : leaves(TreeRoot.at(meta(), META_CATALOG_AT), name, name, Bytes::compareTo)) {
-            for (PageNode entry : entries(leaf)) {
-                if (entry.key().equals(name)) {
-                    return TreeRoot.at(entry.page(), entry.valueAt());
-                }
-            }
-        }
-        throw new IOException(path.getFileName() + " has no table of records");
-    }
-
-    /** In the order of their keys, from the leaf on which a search for {@code first} ends to that for {@code last}. Reads only branches. */
-    public long[] leaves(TreeRoot tree, Bytes first, Bytes last, Comparator<Bytes> order) throws IOException {
-        long[] level = tree.depth() == 0 ? new long[0] : new long[] {tree.page()};
-        for (int depth = 1; depth < tree.depth(); depth++) {
-            LongStream.Builder below = LongStream.builder();
-            for (long branch : level) {
-                List<PageNode> children = children(branch);
-                for (int at = 0; at < children.size(); at++) {
-                    boolean before = at + 1 < children.size()
-                            && order.compare(children.get(at + 1).key(), first) <= 0;
-                    boolean after = at > 0 && order.compare(children.get(at).key(), last) > 0;
-                    if (!before && !after) {
-                        below.add(children.get(at).child());
-                    }
-                }
-            }
-            level = below.build().toArray();
-        }
-        return level;
-    }
-
-    /** Empty unless the page is a sound branch. */
-    public List<PageNode> children(long branch) throws IOException {
-        return nodes(branch, BRANCH);
-    }
-
-    /** Empty unless the page is a sound leaf. */
-    public List<PageNode> entries(long leaf) throws IOException {
-        return nodes(leaf, LEAF);
     }
 
     private List<PageNode> nodes(long number, int kind) throws IOException {
@@ -218,19 +156,6 @@ public final class TreePages implements AutoCloseable {
         return nodes;
     }
 
-    /** The pages that the value has for itself. Empty if it lies in its leaf, or if the first of them does not confirm it. */
-    public LongStream overflowPages(PageNode entry) throws IOException {
-        if (!entry.overflows()) {
-            return LongStream.empty();
-        }
-        long first = entry.page().getLong(entry.valueAt());
-        long count = (PAGE_HEADER_BYTES + entry.valueBytes() - 1) / pageBytes + 1;
-        ByteBuffer header = page(first, OVERFLOW, PAGE_HEADER_BYTES);
-        return header != null && header.getInt(PAGE_OVERFLOW_COUNT_AT) >= count
-                ? LongStream.range(first, first + count)
-                : LongStream.empty();
-    }
-
     /** How many pages the value has for itself, which may be more than it needs. 0 if the first of them does not confirm it, or the file ends before them. */
     public long overflowCount(PageNode entry) throws IOException {
         long first = entry.firstOverflowPage();
@@ -242,7 +167,7 @@ public final class TreePages implements AutoCloseable {
                 : 0;
     }
 
-    /** As {@link #entries} or {@link #children}, and empty too if LMDB would damage the page further when it writes to it. */
+    /** The entries of a leaf, or the children of a branch. Empty if the page is not sound, or if LMDB would damage it further when it writes to it. */
     public List<PageNode> writableNodes(long number, boolean leaf) throws IOException {
         int kind = leaf ? LEAF : BRANCH;
         List<PageNode> nodes = nodes(number, kind);

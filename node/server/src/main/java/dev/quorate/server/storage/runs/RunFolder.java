@@ -37,7 +37,7 @@ public final class RunFolder {
     }
 
     /** Of the files that exist, listed in the manifest or not. */
-    List<Long> ids() throws IOException {
+    public List<Long> ids() throws IOException {
         if (Files.notExists(directory)) {
             return List.of();
         }
@@ -64,7 +64,7 @@ public final class RunFolder {
     }
 
     /** Needs no sync: a start deletes a file that comes back. */
-    void delete(long id) throws IOException {
+    public void delete(long id) throws IOException {
         disk.delete(file(id));
     }
 }

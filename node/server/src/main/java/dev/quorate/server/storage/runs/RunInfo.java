@@ -9,5 +9,4 @@ package dev.quorate.server.storage.runs;
  * @param markers deletion markers
  * @param fileBytes what the run takes on the disk outside the main environment
  */
-public record RunInfo(
-        long id, RunKind kind, RangeId range, long lsn, long bytes, long entries, long markers, long fileBytes) {}
+public record RunInfo(long id, RangeId range, long lsn, long bytes, long entries, long markers, long fileBytes) {}

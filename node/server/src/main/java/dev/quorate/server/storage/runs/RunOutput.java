@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The files that one flush or merge writes: a run for each range of one depth in which it has entries. */
-final class RunOutput {
+/** The files that one flush, merge or migration writes: a run for each range of one depth in which it has entries. */
+public final class RunOutput {
     private final RunFolder folder;
     private final LongSupplier nextId;
     private final RunCursor source;
@@ -19,7 +19,7 @@ final class RunOutput {
     private boolean separatesValues;
     private @Nullable RunWriter values;
 
-    RunOutput(RunFolder folder, LongSupplier nextId, RunCursor source, Pace pace) {
+    public RunOutput(RunFolder folder, LongSupplier nextId, RunCursor source, Pace pace) {
         this.folder = folder;
         this.nextId = nextId;
         this.source = source;
@@ -33,7 +33,7 @@ final class RunOutput {
     }
 
     /** Returns when the files and their directory are synced (rules.md R1). */
-    List<RunInfo> write(int depth, long lsn, Predicate<RangeId> nothingOlder) throws IOException {
+    public List<RunInfo> write(int depth, long lsn, Predicate<RangeId> nothingOlder) throws IOException {
         List<RunInfo> written = new ArrayList<>();
         try {
             hasEntry = source.next();

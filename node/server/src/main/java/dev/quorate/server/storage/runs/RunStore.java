@@ -30,7 +30,6 @@ public final class RunStore {
 
     // Written under this.
     private volatile RunRange root = RunRange.EMPTY;
-    private volatile boolean inUse;
 
     private volatile Consumer<RunFile> onDamage = run -> {};
 
@@ -40,13 +39,12 @@ public final class RunStore {
     }
 
     /** Call once, before any other use. Call {@link #close} if it fails. */
-    public synchronized void open(List<RunInfo> manifest, boolean holdsRecords) throws IOException {
+    public synchronized void open(List<RunInfo> manifest) throws IOException {
         for (RunInfo info : manifest) {
             root = root.replaced(List.of(), List.of(host.open(info)));
             lastId.accumulateAndGet(info.id(), Math::max);
         }
         folder.ids().forEach(id -> lastId.accumulateAndGet(id, Math::max));
-        inUse = holdsRecords;
     }
 
     /** Deletes what a crash left of a flush or a merge (rules.md R1). Call before the first write. */
@@ -57,11 +55,6 @@ public final class RunStore {
             LOG.debug("deleting {}, which the manifest does not list", folder.file(id));
             folder.delete(id);
         }
-    }
-
-    /** Whether the records are here, and not in the B-tree of the main environment. True from the first commit on. */
-    public boolean isInUse() {
-        return inUse;
     }
 
     /** For sizes and decisions. To read its runs, take it from a {@link RunReader}. */
@@ -207,7 +200,7 @@ public final class RunStore {
             throw failure;
         }
         root = next;
-        inUse = true;
+
         disk().reached("committed");
     }
 

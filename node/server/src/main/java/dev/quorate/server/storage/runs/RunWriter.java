@@ -106,7 +106,7 @@ final class RunWriter implements AutoCloseable {
         endBlock(KeyHash.HIGHEST);
         endFilter(KeyHash.HIGHEST);
         sync();
-        return new RunInfo(id, RunKind.FILE, range, lsn, bytes, entries, markers, Files.size(file));
+        return new RunInfo(id, range, lsn, bytes, entries, markers, Files.size(file));
     }
 
     private void endBlock(KeyHash to) {

@@ -173,8 +173,8 @@ public final class PartRestore implements AutoCloseable {
     }
 
     /** Call after {@link #bring}, or without it for a node that starts empty. */
-    public void store(WriteBatch changes, int level) throws IOException {
-        RestoredTables.prepare(lmdb, changes, level);
+    public void store(WriteBatch changes, int format) throws IOException {
+        RestoredTables.prepare(lmdb, changes, format);
         DurableFiles.sync(lmdb);
     }
 

@@ -183,10 +183,6 @@ public final class Snapshots {
     }
 
     private void requireRoom() throws IOException {
-        if (room.conversion() != null || !tables.isTreeEmpty()) {
-            throw new IOException(
-                    "it is converting its records to sorted runs. 'kvctl node status' shows how far that is");
-        }
         if (PartFolder.allIn(folder).size() >= MOST) {
             throw new IOException(
                     "it has " + MOST + " snapshots, which is the limit. Remove one with 'kvctl snapshot rm'");

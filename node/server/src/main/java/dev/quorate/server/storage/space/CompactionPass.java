@@ -3,7 +3,6 @@ package dev.quorate.server.storage.space;
 import dev.quorate.server.storage.runs.Merge;
 import dev.quorate.server.storage.runs.RangeId;
 import dev.quorate.server.storage.runs.Run;
-import dev.quorate.server.storage.runs.RunKind;
 import dev.quorate.server.storage.runs.RunRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,8 +75,6 @@ final class CompactionPass {
             RunRange range = root.find(left.getFirst());
             if (range == null) {
                 leave();
-            } else if (range.runs().stream().anyMatch(run -> run.info().kind() == RunKind.TREE)) {
-                skip(range, "the conversion into sorted runs has to end first");
             } else if (!hasFreshRuns(range)) {
                 descend(range);
             } else {

@@ -1,20 +1,18 @@
 package dev.quorate.server.storage.space;
 
 import dev.quorate.server.storage.DiskSpace;
-import dev.quorate.server.storage.StorageStats.ConversionProgress;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Env;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the disk has room for puts, as of the last measurement. While the records are in one B-tree, its free pages count as room. Runs cannot
- * use such pages, and their deletions need the room of the {@link SpareFile}, so puts are refused while that file is missing.
+ * Decides whether the disk has room for puts, as of the last measurement. Deletions need
+ * the room of the {@link SpareFile}, so puts are refused while that file is missing.
  *
  * <p>A shortage ends only when there is a little more room than it began with, or puts would be taken and refused by turns.
  */
@@ -23,9 +21,6 @@ public final class Headroom {
 
     private static final int FULL_MAP_PERCENT = 90;
     private static final int ROOMY_MAP_PERCENT = 88;
-
-    /** The pages of a B-tree are about half full at worst, and so is the page of a value that is too large to share one. */
-    private static final int TREE_BYTES_PER_BYTE = 2;
 
     /** A shortage ends when the free space exceeds the reserve by this part of it. */
     private static final int MARGIN_PART = 32;
@@ -44,7 +39,6 @@ public final class Headroom {
     private volatile @Nullable String shortage;
     private volatile @Nullable Exception refusedBecause;
     private volatile @Nullable Exception logBlockedBecause;
-    private volatile Supplier<@Nullable ConversionProgress> conversion = () -> null;
 
     // Guarded by this.
     private long reminderAfterNanos = FIRST_REMINDER_NANOS;
@@ -144,15 +138,6 @@ public final class Headroom {
         return refusedBecause != null || noSpareBecause != null || mapIsUsedUp;
     }
 
-    /**
-     * Whether the map has room to flush so many bytes of memory tables into the B-tree. Deletions are flushed after the puts before them, so puts that do
-     * not fit would keep all later deletions from making room. From any thread, cheap.
-     */
-    public boolean mapTakes(long unflushedBytes) {
-        // The other half is for the pages that a transaction copies, and for those that LMDB cannot use again yet.
-        return TREE_BYTES_PER_BYTE * unflushedBytes <= Math.max(0, mapBytes() - mapUseBytes()) / 2;
-    }
-
     /** Why the log has no free segment, or cannot write to it; null while it can. */
     public void logBlocked(@Nullable Exception failure) {
         logBlockedBecause = failure;
@@ -165,12 +150,8 @@ public final class Headroom {
 
     /** The bytes in LMDB at which puts would be refused. From any thread, cheap. */
     public long limitBytes() {
-        long byDisk = tables.usedBytes() + freeBytes() - missingSpareBytes() - disk.reserveBytes();
+        long byDisk = tables.usedBytes() + disk.freeBytes() - missingSpareBytes() - disk.reserveBytes();
         return Math.max(tables.usedBytes(), Math.min(byDisk, mapBytes() / 100 * FULL_MAP_PERCENT));
-    }
-
-    private long freeBytes() {
-        return disk.freeBytes() + (tables.usesRuns() ? 0 : tables.sizes().reusableBytes());
     }
 
     /** Free space that belongs to flushes and merges. */
@@ -179,7 +160,7 @@ public final class Headroom {
     }
 
     private long mapBytes() {
-        return mapFollowsDisk && tables.usesRuns() ? Math.max(tables.mapBytes(), disk.totalBytes()) : tables.mapBytes();
+        return mapFollowsDisk ? Math.max(tables.mapBytes(), disk.totalBytes()) : tables.mapBytes();
     }
 
     /** The pages in use of the main file, and all runs. */
@@ -192,15 +173,6 @@ public final class Headroom {
         return disk.freeBytes();
     }
 
-    /** The supplier is called from any thread, and gives null while no conversion is under way. */
-    public void reportConversion(Supplier<@Nullable ConversionProgress> progress) {
-        conversion = progress;
-    }
-
-    public @Nullable ConversionProgress conversion() {
-        return conversion.get();
-    }
-
     /** Looks again and logs what changed. Not on the loop. */
     public synchronized void look() {
         tables.roomErrors().measured(disk.freeBytes());
@@ -208,7 +180,7 @@ public final class Headroom {
         @Nullable String now = problem(before != null);
         shortage = now;
         // No file has a map that would stop the runs. Flushes go on, or deletions could never make room.
-        mapIsUsedUp = tables.usesRuns() && mapUseBytes() >= mapBytes();
+        mapIsUsedUp = mapUseBytes() >= mapBytes();
         long nanos = System.nanoTime();
         if (now == null) {
             if (before != null) {
@@ -242,7 +214,7 @@ public final class Headroom {
             return "puts are refused: %d of the %d MiB of storage.map are in use. Next: delete keys, or enlarge storage.map and restart the node"
                     .formatted(mib(tables.usedBytes()), mib(mapped));
         }
-        long free = freeBytes() - missingSpareBytes();
+        long free = disk.freeBytes() - missingSpareBytes();
         long reserve = disk.reserveBytes();
         long needed = isShort ? reserve + reserve / MARGIN_PART : reserve;
         if (free < needed) {

@@ -8,7 +8,6 @@ import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.storage.DiskSpace;
 import dev.quorate.server.storage.StorageConfig;
 import dev.quorate.server.storage.StorageStats.CompactionProgress;
-import dev.quorate.server.storage.StorageStats.ConversionProgress;
 import dev.quorate.server.storage.StorageStats.FileUsage;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.lmdb.TableSizes;
@@ -50,6 +49,11 @@ public final class SpaceKeeper implements MergeAdvisor {
     private static final long MERGE_RETRY_NANOS = 2 * SECOND_NANOS;
     private static final long SPARE_RETRY_NANOS = 3 * SECOND_NANOS;
     private static final long LIMITS_PERIOD_NANOS = 30 * SECOND_NANOS;
+
+    /** For the first run of a node, which a start on a full disk may have to write. A small disk gives only this part of itself. */
+    private static final long LEAST_SPARE_BYTES = 1 << 20;
+
+    private static final int LEAST_SPARE_PART = 64;
 
     /** A node is idle if it has logged fewer batches than this in that time. */
     private static final int IDLE_BATCHES = 100;
@@ -126,7 +130,12 @@ public final class SpaceKeeper implements MergeAdvisor {
         this.fatalErrors = fatalErrors;
     }
 
+    /** Call before the first write. */
     public void start() {
+        if (runs.root().runCount() == 0) {
+            // The disk may fill before the thread has looked at it.
+            keepSpare(System.nanoTime(), false);
+        }
         merger.advise(this);
         thread.start();
     }
@@ -147,7 +156,7 @@ public final class SpaceKeeper implements MergeAdvisor {
     public void removed(KeyRange hashes, long bytes) {
         KeyHash first = RunReader.firstOf(hashes);
         KeyHash last = RunReader.lastOf(hashes);
-        if (bytes > 0 && first != null && last != null && runs.isInUse()) {
+        if (bytes > 0 && first != null && last != null) {
             compactions.removed(first, last, bytes, log.appendedLsn(), System.nanoTime());
         }
     }
@@ -170,10 +179,6 @@ public final class SpaceKeeper implements MergeAdvisor {
 
     /** What holds a compaction up from outside; empty if nothing does. */
     private String obstacle() {
-        ConversionProgress conversion = room.conversion();
-        if (conversion != null) {
-            return conversion.waitsFor();
-        }
         boolean flushWaits = room.isUsedUp() && compactions.awaitedLsn(System.nanoTime()) > flushes.flushedLsn();
         return flushWaits ? Objects.requireNonNullElse(room.shortage(), "") : "";
     }
@@ -191,7 +196,7 @@ public final class SpaceKeeper implements MergeAdvisor {
                 tables.sizes().liveMainBytes()
                         + Math.min(liveRunBytes, runFileBytes(root))
                         + runs.valueGarbage().liveFileBytes(),
-                tables.sizes().mainFileBytes() + root.fileBytes() + logBytes + spareBytes + room.snapshotBytes(),
+                tables.sizes().extentBytes() + root.fileBytes() + logBytes + spareBytes + room.snapshotBytes(),
                 logBytes,
                 spareBytes + tables.sizes().setAsideBytes(),
                 root.runCount());
@@ -213,10 +218,6 @@ public final class SpaceKeeper implements MergeAdvisor {
         metrics.gauge("storage_compaction_left_bytes", "Data that a compaction has yet to merge", () -> {
             CompactionProgress progress = compactions.progress();
             return progress == null ? 0 : progress.totalBytes() - progress.doneBytes();
-        });
-        metrics.gauge("storage_conversion_waits", "1 while the conversion into sorted runs cannot go on", () -> {
-            ConversionProgress progress = room.conversion();
-            return progress == null || progress.waitsFor().isEmpty() ? 0 : 1;
         });
     }
 
@@ -276,7 +277,7 @@ public final class SpaceKeeper implements MergeAdvisor {
     /** Returns whether to look again soon. */
     private boolean look(long nanos) {
         boolean idle = isIdle(nanos);
-        boolean rangesDone = compactions.isAtEnd() && (runs.isInUse() || room.conversion() == null);
+        boolean rangesDone = compactions.isAtEnd();
         ValueGarbage values = runs.valueGarbage();
         if (rangesDone && compactions.turnToValues()) {
             values.compact();
@@ -300,7 +301,7 @@ public final class SpaceKeeper implements MergeAdvisor {
         setStalePart(idle || isShort ? IDLE_STALE_PART : stalePart(usage().liveBytes(), room.limitBytes()));
         merger.wake();
         checkLimits(nanos);
-        return runs.isInUse() && (!idle || isShort || compactions.progress() != null);
+        return !idle || isShort || compactions.progress() != null;
     }
 
     private boolean isIdle(long nanos) {
@@ -381,8 +382,10 @@ public final class SpaceKeeper implements MergeAdvisor {
     private void keepSpare(long nanos, boolean mayShrink) {
         SpareFile spare = room.spare();
         spare.measure();
-        long wanted =
-                spareBytes(runs.root(), merger.policy().tableBytes(), spareForOrder(tables.sizes()), disk.totalBytes());
+        long wanted = Math.max(
+                Math.min(LEAST_SPARE_BYTES, disk.totalBytes() / LEAST_SPARE_PART),
+                spareBytes(
+                        runs.root(), merger.policy().tableBytes(), spareForOrder(tables.sizes()), disk.totalBytes()));
         if (room.lacksSpare()) {
             restoreSpare(wanted, nanos);
             return;

@@ -64,7 +64,7 @@ class DamagedDataFileLawTest {
             runs.tables().setAside(600 << 10);
             for (int round = 0; round < 6; round++) {
                 runs.flush(IntStream.range(10 * round, 10 * round + 15), 20, round == 0 ? 5000 : 50);
-                runs.tables().commit(changes(random).changes(), null);
+                runs.tables().commit(changes(random).changes());
             }
             content = contentOf(runs.tables());
             extentBytes = (int) runs.tables().sizes().extentBytes();
@@ -183,7 +183,7 @@ class DamagedDataFileLawTest {
 
             tables.recordStart(2L << 32);
             tables.giveBack(64 << 10);
-            tables.commit(changes(random).changes(), null);
+            tables.commit(changes(random).changes());
             written = contentOf(tables);
         } finally {
             tables.close(0, List.of());

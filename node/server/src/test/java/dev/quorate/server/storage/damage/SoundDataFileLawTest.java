@@ -76,11 +76,11 @@ class SoundDataFileLawTest {
             case 4 -> {
                 // A reader keeps pages from being used again, which makes the list of free pages long.
                 try (Txn<ByteBuffer> reader = RawTransactions.beginRead(tables)) {
-                    tables.commit(changes(random), null);
-                    tables.commit(changes(random), null);
+                    tables.commit(changes(random));
+                    tables.commit(changes(random));
                 }
             }
-            default -> tables.commit(changes(random), random.nextLong(1000));
+            default -> tables.commitRuns(List.of(), List.of(), changes(random), random.nextLong(1000));
         }
     }
 
@@ -102,8 +102,8 @@ class SoundDataFileLawTest {
     private void failTransaction(SplittableRandom random) throws IOException {
         List<TableMutation> tooMuch = changes(random);
         tooMuch.add(new TableMutation(Table.DUE, Bytes.utf8("large"), Bytes.owning(new byte[MAP_BYTES])));
-        assertThatThrownBy(() -> tables.commit(tooMuch, null)).isInstanceOf(Env.MapFullException.class);
-        tables.commit(List.of(), null);
+        assertThatThrownBy(() -> tables.commit(tooMuch)).isInstanceOf(Env.MapFullException.class);
+        tables.commit(List.of());
     }
 
     private void runEarlierRelease(List<TableMutation> changes) throws IOException {
@@ -116,7 +116,7 @@ class SoundDataFileLawTest {
     private void assertSound() throws IOException {
         LmdbFile.FileHeader header = LmdbFile.header(tables.file());
         assertThat(header.truncation()).isNull();
-        try (TreePages pages = tables.openPages()) {
+        try (TreePages pages = new TreePages(tables.file(), tables.sizes().pageBytes())) {
             assertThat(DataFileCheck.of(pages, header.lastPage(), true).findings())
                     .isEmpty();
         }

@@ -2,6 +2,7 @@ package dev.quorate.server.storage.engine;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.LeafDelta;
+import dev.quorate.core.storage.OrderChecksum;
 import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.ScanBudget;
@@ -17,6 +18,7 @@ import dev.quorate.server.storage.lmdb.LmdbReader;
 import dev.quorate.server.storage.lmdb.LmdbTables;
 import dev.quorate.server.storage.lmdb.TableScan;
 import dev.quorate.server.storage.memtable.MemoryTable;
+import dev.quorate.server.storage.runs.Pace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -29,7 +31,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One node's storage, taken apart: the real log, memory tables, flush and LMDB, driven step by step in any order by one thread, and crashed at any
@@ -74,7 +75,7 @@ final class CrashWorld implements AutoCloseable {
     }
 
     private static final int SEGMENT_BYTES = 4096;
-    private static final int FLUSH_ENTRIES = 2;
+
     private static final int MOST_FROZEN = 2;
     private static final long MAP_BYTES = 16 << 20;
     private static final ScanBudget EVERYTHING = new ScanBudget(1 << 20, 1 << 30);
@@ -92,7 +93,7 @@ final class CrashWorld implements AutoCloseable {
     private ManualLog log;
     private MemoryTable active = new MemoryTable();
     private final Deque<MemoryTable> frozen = new ArrayDeque<>();
-    private Flusher.@Nullable FlushPlan flush;
+
     private boolean flushedSome;
     private int start;
 
@@ -145,7 +146,7 @@ final class CrashWorld implements AutoCloseable {
         WriteBatch batch = new WriteBatch();
         change(batch, Table.DATA);
         if (random.nextInt(10) < 6) {
-            change(batch, Table.META);
+            change(batch, random.nextBoolean() ? Table.META : Table.ORDER);
         }
         batch.andAdd(new LeafDelta(random.nextInt(3) * 1000, random.nextLong(4), random.nextInt(3) - 1));
         history.add(batch);
@@ -155,9 +156,11 @@ final class CrashWorld implements AutoCloseable {
     }
 
     private void change(WriteBatch batch, Table table) {
-        Bytes key = Bytes.utf8("k" + random.nextInt(5));
+        Bytes key = ModelledRuns.key(random.nextInt(5));
         if (random.nextInt(5) == 0) {
             batch.andDelete(table, key);
+        } else if (table == Table.ORDER) {
+            batch.andPut(table, key, OrderChecksum.of(key));
         } else {
             batch.andPut(table, key, Bytes.utf8("v" + history.size() + "." + start + "x".repeat(random.nextInt(300))));
         }
@@ -189,24 +192,30 @@ final class CrashWorld implements AutoCloseable {
         if (table == null || log.syncedLsn() < table.lastLsn() && !mistakes.contains(Mistake.FLUSH_UNSYNCED)) {
             return;
         }
-        if (flush == null) {
-            flush = new Flusher.FlushPlan(List.of(table), EnumSet.allOf(Table.class), 1 << 20, FLUSH_ENTRIES);
-        }
-        List<TableMutation> changes = flush.next();
-        boolean last = !flush.hasNext();
-        if (mistakes.contains(Mistake.LEAVES_FIRST)) {
-            changes.removeIf(change -> change.table().combining());
-            if (!flushedSome) {
-                table.range(Table.MERKLE, KeyRange.ALL).forEachRemaining(changes::add);
+        boolean leavesFirst = mistakes.contains(Mistake.LEAVES_FIRST);
+        if (!flushedSome) {
+            List<TableMutation> ahead = new ArrayList<>();
+            table.range(Table.ORDER, KeyRange.ALL).forEachRemaining(ahead::add);
+            if (leavesFirst) {
+                table.range(Table.MERKLE, KeyRange.ALL).forEachRemaining(ahead::add);
             }
+            tables.commitRuns(
+                    List.of(), List.of(), ahead, mistakes.contains(Mistake.CHECKPOINT_FIRST) ? table.lastLsn() : null);
+            flushedSome = true;
+            return;
         }
-        tables.commit(changes, last || mistakes.contains(Mistake.CHECKPOINT_FIRST) ? table.lastLsn() : null);
-        flushedSome = !last;
-        if (last) {
-            flush = null;
-            frozen.removeFirst();
-            log.checkpointed(table.lastLsn());
-        }
+        RunFlush flush = new RunFlush(List.of(table), table.lastLsn());
+        List<TableMutation> others = flush.otherChanges();
+        others.removeIf(change -> leavesFirst && change.table().combining());
+        tables.runs()
+                .flush(
+                        flush.records(),
+                        table.lastLsn(),
+                        Pace.FULL_SPEED,
+                        (removed, added) -> tables.commitRuns(removed, added, others, table.lastLsn()));
+        flushedSome = false;
+        frozen.removeFirst();
+        log.checkpointed(table.lastLsn());
     }
 
     /** Destroys a synced group that LMDB does not hold; true if the run is over. */
@@ -267,7 +276,7 @@ final class CrashWorld implements AutoCloseable {
         tables.close(1_000, List.of());
         active = new MemoryTable();
         frozen.clear();
-        flush = null;
+
         flushedSome = false;
         tables = TestTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         log = open();

@@ -2,8 +2,6 @@ package dev.quorate.server.storage.engine;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.ring.Feature;
-import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -22,7 +20,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,9 +104,6 @@ public final class KilledWriter {
             loop.close();
             return;
         }
-        Bytes format = Bytes.owning(new byte[] {Feature.LATEST_LEVEL});
-        loop.await(loop.<CompletionStage<Storage.Durable>>call(
-                () -> storage.commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, format))));
         @Nullable Bytes last = loop.await(loop.call(() -> storage.get(Table.META, LAST)));
         KilledWriter writer = new KilledWriter(storage, loop, out, last == null ? 1 : Long.parseLong(last.utf8()) + 1);
         loop.execute(() -> {

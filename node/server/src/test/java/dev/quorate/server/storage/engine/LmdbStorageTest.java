@@ -134,21 +134,27 @@ class LmdbStorageTest {
                 .hasMessageContainingAll("has storage format " + (Feature.LATEST_LEVEL + 1), "install the release");
     }
 
-    /** The switch to runs raises the format at once, while a memory table may still hold a lower one. */
+    /** A migration raises the format above the level of the rings that the node stores afterwards. */
     @Test
     void aLateFlushDoesNotLowerTheFormat(@TempDir Path other) throws IOException {
         LmdbTables tables = TestTables.open(other, 64 << 20, StorageConfig.ReadMode.LOOP);
         try {
-            for (byte level : new byte[] {7, 5}) {
-                tables.commit(
-                        WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {level}))
-                                .changes(),
-                        null);
+            for (byte level : new byte[] {Feature.LATEST_LEVEL, Feature.OLDEST_LEVEL}) {
+                tables.commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {level}))
+                        .changes());
             }
-            assertThat(tables.level()).isEqualTo(7);
+            assertThat(tables.format()).isEqualTo(Feature.LATEST_LEVEL);
         } finally {
             tables.close(0, List.of());
         }
+    }
+
+    @Test
+    void aNewDirectoryHasTheOldestFormatAndItsSpareFileBeforeTheFirstWrite() throws IOException, InterruptedException {
+        LmdbStorage storage = open(config());
+        assertThat(config().directory().resolve("spare")).hasSize(MIB);
+        assertThat(storage.format()).isEqualTo(Feature.OLDEST_LEVEL);
+        storage.close();
     }
 
     @Test
@@ -610,6 +616,9 @@ class LmdbStorageTest {
             loop.execute(() -> {});
             commitLater(storage, "key" + i, 1000);
         }
+        // Truncation reaches a table that no start can rebuild.
+        loop.await(loop.<CompletionStage<Durable>>call(() ->
+                storage.commit(WriteBatch.put(Table.META, Bytes.utf8("large"), Bytes.owning(new byte[(int) MIB])))));
         storage.close();
         return LmdbFile.in(config().directory());
     }
@@ -635,10 +644,7 @@ class LmdbStorageTest {
     }
 
     private LmdbStorage open(StorageConfig config) throws IOException {
-        LmdbStorage storage =
-                LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
-        storage.allowRuns();
-        return storage;
+        return LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
     }
 
     private StorageConfig config() {

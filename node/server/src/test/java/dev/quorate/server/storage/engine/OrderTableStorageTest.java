@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.OrderChecksum;
-import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.Durable;
 import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Storage.KeyRange;
@@ -210,7 +209,7 @@ class OrderTableStorageTest {
 
     @Test
     void aFileOfAnEarlierReleaseGainsTheTableAndKeepsItsFormat() throws Exception {
-        commit(atLevel(Feature.RUNS, new WriteBatch()));
+
         storage.close();
         RawTransactions.dropTable(directory.resolve("lmdb"), Table.ORDER);
 
@@ -218,7 +217,7 @@ class OrderTableStorageTest {
 
         assertThat(storage.lostTables()).isEmpty();
         assertThat(scan(KeyRange.ALL).entries()).isEmpty();
-        assertThat(storage.shared().tables.level()).isEqualTo(Feature.RUNS.level());
+        assertThat(storage.format()).isEqualTo(Feature.OLDEST_LEVEL);
         assertThat(storage.shared().tables.sizes().orderBytes()).isZero();
         store(entries(IntStream.range(0, KEYS)));
         assertThat(scan(KeyRange.ALL).entries()).hasSize(KEYS);
@@ -244,13 +243,9 @@ class OrderTableStorageTest {
 
     /** Leaves the entries in LMDB, and none in memory. */
     private void store(WriteBatch batch) throws IOException, InterruptedException {
-        commit(atLevel(Feature.GROUPS, batch));
+        commit(batch);
         storage.close();
         open(RunDisk.REAL);
-    }
-
-    private static WriteBatch atLevel(Feature feature, WriteBatch batch) {
-        return batch.andPut(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) feature.level()}));
     }
 
     private void commit(WriteBatch batch) {

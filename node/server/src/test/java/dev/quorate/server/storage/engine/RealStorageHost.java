@@ -1,10 +1,7 @@
 package dev.quorate.server.storage.engine;
 
-import dev.quorate.core.model.Bytes;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageContractTest;
-import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.storage.FastDirectory;
@@ -48,10 +45,6 @@ final class RealStorageHost implements StorageContractTest.Host {
         } catch (IOException failure) {
             throw new AssertionError(failure);
         }
-        // Raises the format, and leaves all tables empty.
-        commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {Feature.LATEST_LEVEL})));
-        restart();
-        commit(new WriteBatch().andDelete(Table.META, Storage.FORMAT_ENTRY));
     }
 
     void commit(WriteBatch batch) {

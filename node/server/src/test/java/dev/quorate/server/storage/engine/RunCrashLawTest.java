@@ -184,12 +184,12 @@ class RunCrashLawTest {
         void write(RunFlush flush) throws IOException {
             switch (mistake) {
                 case R2_LEAVES_BEFORE_THE_RUN -> {
-                    tables.commit(changesOf(Table.MERKLE, flush), null);
+                    tables.commit(changesOf(Table.MERKLE, flush));
                     writeWith(Table.HINTS, flush);
                 }
                 case R2_HINTS_AFTER_THE_RUN -> {
                     writeWith(Table.MERKLE, flush);
-                    tables.commit(changesOf(Table.HINTS, flush), null);
+                    tables.commit(changesOf(Table.HINTS, flush));
                 }
                 default -> super.write(flush);
             }

@@ -21,7 +21,6 @@ import dev.quorate.server.storage.runs.Merge;
 import dev.quorate.server.storage.runs.MergePolicy;
 import dev.quorate.server.storage.runs.Pace;
 import dev.quorate.server.storage.runs.RunDisk;
-import dev.quorate.server.storage.runs.RunKind;
 import dev.quorate.server.storage.runs.RunRange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -140,13 +139,6 @@ class RunWorld implements AutoCloseable {
         flush.writeTo(tables, Pace.FULL_SPEED);
     }
 
-    /** As below the level of runs. */
-    final void flushToTree() throws IOException {
-        RunFlush flush = nextTables();
-        tables.commit(Flusher.FlushPlan.of(flush.frozen()).next(), flush.checkpoint());
-        flushed = flush.checkpoint();
-    }
-
     /** After a loss of power. */
     final void restart() throws IOException {
         tables.close(1_000, List.of());
@@ -195,9 +187,7 @@ class RunWorld implements AutoCloseable {
             check(started);
             assertThat(files.filter(file -> file.toString().endsWith(".run")).count())
                     .as("files of runs")
-                    .isEqualTo(started.runs().root().allListed().stream()
-                            .filter(run -> run.info().kind() == RunKind.FILE)
-                            .count());
+                    .isEqualTo(started.runs().root().allListed().size());
         } finally {
             started.close(1_000, List.of());
         }

@@ -2,10 +2,8 @@ package dev.quorate.server.storage.engine;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.LeafSums;
-import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -29,13 +27,12 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
  * Puts and gets per second of the storage alone, closed loop, with random 16-byte keys. Not a test; run
  * {@code java -cp ... dev.quorate.server.storage.engine.StorageBench [inFlight] [valueBytes] [keys] [seconds] [directory] [leaves]}.
- * {@code leaves} false leaves the hash tree out, to see what it costs. {@code -Dformat=6} measures the B-tree instead of the runs.
+ * {@code leaves} false leaves the hash tree out, to see what it costs.
  */
 public final class StorageBench {
     private static final int WARM_UP_DIVISOR = 3;
@@ -73,10 +70,6 @@ public final class StorageBench {
                 StorageConfig.defaults(directory.resolve("data")), loop, new SilentMetrics(), (what, cause) -> {
                     throw new IllegalStateException(what, cause);
                 });
-        Bytes format = Bytes.owning(
-                new byte[] {Integer.getInteger("format", Feature.LATEST_LEVEL).byteValue()});
-        loop.await(loop.<CompletionStage<Storage.Durable>>call(
-                () -> storage.commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, format))));
         StorageBench bench = new StorageBench(storage, loop, valueBytes, keys, leaves);
         PrintStream out = System.out;
         bench.puts(inFlight, Math.max(1, seconds / WARM_UP_DIVISOR));

@@ -262,9 +262,6 @@ class StorageFullDiskIT {
     }
 
     private LmdbStorage open(StorageConfig config) throws IOException {
-        LmdbStorage storage =
-                LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
-        storage.allowRuns();
-        return storage;
+        return LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
     }
 }

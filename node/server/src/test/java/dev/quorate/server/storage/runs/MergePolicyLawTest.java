@@ -127,8 +127,8 @@ class MergePolicyLawTest {
 
     @Test
     void manySmallMarkersCauseAMergeByTheirNumber() {
-        Run large = new SizedRun(new RunInfo(1, RunKind.FILE, RangeId.ROOT, 1, 100 << 20, 100_000, 0, 0));
-        Run markers = new SizedRun(new RunInfo(2, RunKind.FILE, RangeId.ROOT, 2, 1 << 20, 50_000, 50_000, 0));
+        Run large = new SizedRun(new RunInfo(1, RangeId.ROOT, 1, 100 << 20, 100_000, 0, 0));
+        Run markers = new SizedRun(new RunInfo(2, RangeId.ROOT, 2, 1 << 20, 50_000, 50_000, 0));
         RunRange root = rootOf(large, markers);
 
         assertThat(MergePolicy.of(TABLE_BYTES, TERABYTE, 1).due(root))

@@ -8,8 +8,7 @@ record SizedRun(RunInfo info) implements Run {
     static final int ENTRY_BYTES = 128;
 
     static Run of(long id, RangeId range, long lsn, long bytes) {
-        return new SizedRun(
-                new RunInfo(id, RunKind.FILE, range, lsn, bytes, Math.max(1, bytes / ENTRY_BYTES), 0, bytes));
+        return new SizedRun(new RunInfo(id, range, lsn, bytes, Math.max(1, bytes / ENTRY_BYTES), 0, bytes));
     }
 
     @Override

@@ -12,7 +12,6 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.OrderChecksum;
-import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.Durable;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.Page;
@@ -73,8 +72,6 @@ class SnapshotsTest {
     void open() throws IOException {
         folder = FastDirectory.create("snapshots");
         storage = open("live", RunDisk.REAL);
-        commit(storage, WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {Feature.LATEST_LEVEL
-        })));
     }
 
     @AfterEach
