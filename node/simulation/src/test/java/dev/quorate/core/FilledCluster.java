@@ -46,7 +46,7 @@ public final class FilledCluster {
     private final int keys;
     private final int keysOfGroup;
 
-    public FilledCluster(int level, int groups, int keysOfGroup) {
+    public FilledCluster(int groups, int keysOfGroup) {
         this.keys = groups * keysOfGroup;
         this.keysOfGroup = keysOfGroup;
         Bucket grouped = new Bucket(
@@ -64,7 +64,7 @@ public final class FilledCluster {
         List<NodeId> row = List.of(new NodeId(1), new NodeId(2), THIRD);
         SlotTable table = SlotTable.of(3, LOG2_SLOTS, CoreNode.members(4), Collections.nCopies(1 << LOG2_SLOTS, row));
         this.cluster = new ManualCluster(
-                RingState.of(table, List.of(), level)
+                RingState.of(table)
                         .edit()
                         .buckets(BucketCatalog.NONE.or(List.of(grouped)))
                         .build(),

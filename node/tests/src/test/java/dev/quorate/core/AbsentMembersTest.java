@@ -7,7 +7,6 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.Keyspace;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ShardRange;
@@ -31,8 +30,8 @@ class AbsentMembersTest {
     /** Well within the time for which a run waits. */
     private static final Duration RESTART = Duration.ofSeconds(3);
 
-    private final ManualCluster cluster = new ManualCluster(
-            RingState.of(SlotAllocator.initial(CoreNode.members(MEMBERS), 3, 5), List.of(), Feature.LATEST_LEVEL));
+    private final ManualCluster cluster =
+            new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(MEMBERS), 3, 5)));
 
     @BeforeEach
     void collectInSeconds() {

@@ -12,7 +12,11 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
@@ -25,6 +29,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Replicas that differ become equal without reads or writes of clients. A node that lost its disk answers no reads
@@ -189,8 +195,7 @@ class AntiEntropyTest {
         watch();
         cluster.pass(Duration.ofMinutes(2));
         long offered = seen.stream()
-                .filter(request -> request instanceof PeerRequest.Replicate replicate
-                        && replicate.cause() == PeerRequest.Cause.ANTI_ENTROPY)
+                .filter(request -> request instanceof PeerRequest.StoreRecords)
                 .count();
         // Requests and answers of two nodes, about as often as exchanges follow each other normally.
         assertThat(offered).isBetween(2L, 40L);
@@ -441,13 +446,22 @@ class AntiEntropyTest {
         cluster.pass(Duration.ofSeconds(5));
         CompletableFuture<Result<ClientAnswer>> answer = cluster.write(new NodeId(1), ifAbsent("a"));
         cluster.pass(Duration.ofSeconds(1));
-        assertThat(answer.join().<Failure.Kind>match(answered -> null, Failure::kind))
+        assertThat(ClientCalls.failure(answer).kind()).isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
+
+        cluster.node(3).reconnect();
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(ClientCalls.failure(ClientCalls.write(cluster, new NodeId(1), ifAbsent("a")))
+                        .kind())
                 .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
     }
 
-    @Test
-    void aWipedNodeRefusesForwardedIfAbsentForALostKey() {
-        ManualCluster five = new ManualCluster(5, 3, Bucket.BlindWrites.OVERWRITE_SEEN, SOON);
+    /** From the level of majority removals on, the one owner that has the key is not enough to tell. */
+    @ParameterizedTest
+    @ValueSource(ints = {Feature.OLDEST_LEVEL, Feature.LATEST_LEVEL})
+    void aWipedNodeRefusesForwardedIfAbsentForALostKey(int level) {
+        RingState ring = RingState.of(SlotAllocator.initial(CoreNode.members(5), 3, 3), List.of(), level);
+        ManualCluster five =
+                new ManualCluster(ring, Bucket.BlindWrites.OVERWRITE_SEEN, SOON, ReplicationConfig.DEFAULTS);
         five.pass(Duration.ofSeconds(20));
         List<NodeId> owners = five.owners("a");
         NodeId outsider = IntStream.rangeClosed(1, 5)
@@ -466,8 +480,11 @@ class AntiEntropyTest {
         for (int i = 0; i < 8; i++) {
             CompletableFuture<Result<ClientAnswer>> answer = five.write(outsider, ifAbsent("a"));
             five.pass(Duration.ofSeconds(1));
-            assertThat(answer.join().<Failure.Kind>match(answered -> null, Failure::kind))
-                    .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+            assertThat(ClientCalls.failure(answer).kind())
+                    .isEqualTo(
+                            ring.allows(Feature.MAJORITY_REMOVALS)
+                                    ? Failure.Kind.NODE_STARTING
+                                    : Failure.Kind.PRECONDITION_FAILED);
         }
         five.node(owners.get(2)).disconnect();
         CompletableFuture<Result<ClientAnswer>> answer = five.write(outsider, ifAbsent("a"));

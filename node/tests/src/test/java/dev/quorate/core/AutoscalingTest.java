@@ -6,7 +6,6 @@ import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
@@ -26,14 +25,11 @@ final class AutoscalingTest {
     private static final NodeId FIRST = new NodeId(1);
     private static final String KIB = "ab".repeat(512);
 
-    private final ManualCluster cluster = new ManualCluster(
-            RingState.of(SlotAllocator.initial(CoreNode.members(4), 3, 6), List.of(), Feature.SCALING.level() - 1));
+    private final ManualCluster cluster =
+            new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(4), 3, 6)));
 
     @Test
-    void nothingIsAnnouncedBelowTheLevel() {
-        cluster.pass(Duration.ofSeconds(30));
-        assertThat(views()).extracting(MemberView::work).containsOnlyNulls();
-        turnOn(100);
+    void nodesAnnounceTheirWorkWhileAutoscalingIsOff() {
         cluster.pass(Duration.ofSeconds(15));
         assertThat(views()).extracting(MemberView::work).doesNotContainNull();
     }
@@ -102,9 +98,8 @@ final class AutoscalingTest {
     }
 
     private void turnOn(long capacity) {
-        change(edit -> edit.level(Feature.SCALING.level())
-                .scaling(
-                        new ScalingSettings(3, 9, capacity, 60, Duration.ofSeconds(10), Duration.ofSeconds(30), 0, 0)));
+        change(edit -> edit.scaling(
+                new ScalingSettings(3, 9, capacity, 60, Duration.ofSeconds(10), Duration.ofSeconds(30), 0, 0)));
     }
 
     private void change(UnaryOperator<RingEdit> change) {

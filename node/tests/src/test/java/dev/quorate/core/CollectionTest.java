@@ -17,17 +17,15 @@ import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.HashSpans;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class CollectionTest {
     private final LifecycleWorld world = new LifecycleWorld();
@@ -79,19 +77,14 @@ class CollectionTest {
                 .isZero();
     }
 
-    @ParameterizedTest
-    @CsvSource({"8, 3", "9, 0"})
-    void aMemberThatHoldsNothingOfTheSlotReceivesNoKeysFromLevel9On(int level, int messagesWithKeys) {
-        LifecycleWorld world = atLevel(level);
+    @Test
+    void aMemberThatHoldsNothingOfTheSlotReceivesNoKeys() {
         world.delete(world.put("v", null));
         List<PeerRequest> received = requestsOfCollection(world, world.d);
         world.collect();
 
         assertThat(world.entries(Table.DATA)).isZero();
-        assertThat(received)
-                .hasSize(level == 9 ? 2 : 3)
-                .filteredOn(request -> !(request instanceof PeerRequest.VouchForSpans))
-                .hasSize(messagesWithKeys);
+        assertThat(received).hasSize(2).hasOnlyElementsOfType(PeerRequest.VouchForSpans.class);
     }
 
     @Test
@@ -139,10 +132,8 @@ class CollectionTest {
         assertThat(world.entries(Table.DATA)).isZero();
     }
 
-    @ParameterizedTest
-    @CsvSource({"8, 3", "9, 0"})
-    void aRunOutlastsRestartsInGoodOrderFromLevel9On(int level, int recordsLeft) {
-        LifecycleWorld world = atLevel(level);
+    @Test
+    void aRunOutlastsRestartsInGoodOrder() {
         world.delete(world.put("v", null));
         world.askFirstQuestion();
         world.nextRing();
@@ -150,15 +141,14 @@ class CollectionTest {
         world.cluster.node(world.d).start();
         ManualCluster.Node away = world.cluster.node(world.b);
         away.stop();
-        assertThat(away.storage.content(Table.META).containsKey(Bytes.utf8("stop-note")))
-                .isEqualTo(level == 9);
+        assertThat(away.storage.content(Table.META)).containsKey(Bytes.utf8("stop-note"));
         // The second question finds it away.
         world.raiseFloor();
         away.start();
         away.learnRing();
         world.cluster.pass(Duration.ofSeconds(4));
 
-        assertThat(world.entries(Table.DATA)).isEqualTo(recordsLeft);
+        assertThat(world.entries(Table.DATA)).isZero();
     }
 
     @Test
@@ -181,11 +171,6 @@ class CollectionTest {
 
         assertThat(cluster.node(world.a).count("tombstones_postponed_total")).isEqualTo(1);
         assertThat(world.entries(Table.DATA)).isEqualTo(3);
-    }
-
-    private static LifecycleWorld atLevel(int level) {
-        return new LifecycleWorld(
-                Bucket.DEFAULT_NAME, LifecycleWorld.QUICK, LifecycleWorld.bucket("third", 3, 3, 0), level);
     }
 
     /** Fills with those that are sent to the node from now on. */
@@ -252,15 +237,20 @@ class CollectionTest {
     }
 
     @Test
-    void tombstonesOfAnEarlierLevelAreCollectedAfterTheUpgrade() {
+    void migratedTombstonesWithoutRemindersAreCollected() {
         ManualCluster old = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
         old.restartWith(LifecycleWorld.QUICK);
         ClientCalls.wrote(old, new NodeId(1), ManualCluster.delete("k"));
-        old.pass(Duration.ofSeconds(10));
-        assertThat(old.node(1).storage.content(Table.DUE)).isEmpty();
+        for (ManualCluster.Node node : old.nodes()) {
+            WriteBatch asMigrated = new WriteBatch().andDelete(Table.META, Bytes.utf8("sweep"));
+            node.storage.content(Table.DUE).keySet().forEach(reminder -> asMigrated.andDelete(Table.DUE, reminder));
+            assertThat(node.storage.commit(asMigrated)).isNotNull();
+            node.storage.sync();
+            assertThat(node.storage.content(Table.DUE)).isEmpty();
+            assertThat(node.storage.content(Table.DATA)).hasSize(1);
+        }
 
-        old.commit(edit -> edit.level(Feature.LATEST_LEVEL));
-        old.allAdoptTheRing();
+        old.restartWith(LifecycleWorld.QUICK);
         old.pass(Duration.ofSeconds(6));
         old.commit(edit -> edit);
         long version = old.committedRing().version().packed();
@@ -322,7 +312,7 @@ class CollectionTest {
         old.pass(Duration.ofSeconds(3));
         ClientCalls.wrote(old, new NodeId(1), ManualCluster.delete("k"));
         old.node(1).crash();
-        old.commit(edit -> edit.level(Feature.LATEST_LEVEL));
+        old.commit(edit -> edit);
         long version = old.committedRing().version().packed();
         old.commit(edit -> edit.floor(version));
         old.allAdoptTheRing();

@@ -14,8 +14,11 @@ import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotAllocator;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -180,9 +183,14 @@ class ConditionalWritesTest {
     }
 
     private static List<Contest> afterAnOwnerOfTheFirstWriteWasWiped() {
-        ManualCluster three = new ManualCluster(3, 3, Bucket.BlindWrites.SIBLING, AntiEntropyConfig.DEFAULTS);
-        three.commit(edit -> edit.level(Feature.CONDITIONS.level()));
-        three.allAdoptTheRing();
+        // With R=1, the second write does not find the first before it is stored.
+        Bucket readsOne = LifecycleWorld.bucket(Bucket.DEFAULT_NAME, 1, 3, 0).withQuorums(3, 1, 2);
+        RingState ring = RingState.of(SlotAllocator.initial(CoreNode.members(3), 3, 3))
+                .amend()
+                .buckets(BucketCatalog.NONE.or(List.of(readsOne)))
+                .build();
+        ManualCluster three = new ManualCluster(
+                ring, Bucket.BlindWrites.SIBLING, AntiEntropyConfig.DEFAULTS, ReplicationConfig.DEFAULTS);
         three.restartWith(LifecycleWorld.QUICK);
         three.pass(Duration.ofSeconds(30));
         three.isolate(3);

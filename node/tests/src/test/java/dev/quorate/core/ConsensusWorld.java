@@ -21,7 +21,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingEdit;
@@ -103,14 +102,10 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
     private long events;
 
     ConsensusWorld(int owners) {
-        this(owners, Feature.LATEST_LEVEL);
+        this(owners, LifecycleWorld.QUICK);
     }
 
-    ConsensusWorld(int owners, int level) {
-        this(owners, level, LifecycleWorld.QUICK);
-    }
-
-    ConsensusWorld(int owners, int level, LifecycleConfig lifecycle) {
+    ConsensusWorld(int owners, LifecycleConfig lifecycle) {
         super(7);
         this.lifecycle = lifecycle;
         int majority = owners / 2 + 1;
@@ -128,7 +123,7 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
                 .withType(BucketType.LINEARIZABLE, FIRST_VERSION);
         List<Member> members = CoreNode.members(E);
         List<NodeId> row = members.stream().limit(owners).map(Member::id).toList();
-        committed = RingState.of(SlotTable.of(1, 0, members, List.of(row)), List.of(), level);
+        committed = RingState.of(SlotTable.of(1, 0, members, List.of(row)));
         members.forEach(member -> add(new Node(member.id())));
         lose(message -> parking.stream().anyMatch(which -> which.test(message)) && parked.add(message));
         // Until all have their full shares, and so agree on the order of the owners.

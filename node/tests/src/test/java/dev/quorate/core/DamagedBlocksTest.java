@@ -27,7 +27,6 @@ import dev.quorate.core.replica.LostKeys;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -316,8 +315,7 @@ class DamagedBlocksTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anAcceptedLossMakesTheKeyAbsentForGood(boolean wholeBlock) {
-        ManualCluster one = new ManualCluster(
-                RingState.of(SlotAllocator.initial(CoreNode.members(1), 1, 3), List.of(), Feature.LATEST_LEVEL));
+        ManualCluster one = new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(1), 1, 3)));
         NodeId only = new NodeId(1);
         ClientCalls.wrote(one, only, ManualCluster.put("k", "v", Bytes.EMPTY));
         if (wholeBlock) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** East has n1 to n4, west n5 to n8, north n9. The first three nodes of west and of east own all keys. */
 class DatacentersTest {
-    private ManualCluster cluster = atLevel(2);
+    private final ManualCluster cluster = inThreeDatacenters();
 
     @Test
     void aLocalQuorumWaitsForNoOtherDatacenterWhichStillGetsTheWrite() {
@@ -59,10 +59,9 @@ class DatacentersTest {
         var put = put(1, LOCAL_QUORUM, Mode.STRICT, 1);
         var get = get(1, LOCAL_QUORUM, Mode.STRICT);
         cluster.pass(Duration.ofSeconds(3));
-        assertThat(List.of(failure(put), failure(get)))
-                .allSatisfy(failed -> assertThat(failed.details())
-                        .containsEntry("acknowledged", "1")
-                        .containsEntry("replicas", "n1,n2,n3"));
+        // No near partner has taken the offer, so not even the coordinator has stored it.
+        assertThat(failure(put).details()).containsEntry("acknowledged", "0").containsEntry("replicas", "n1,n2,n3");
+        assertThat(failure(get).details()).containsEntry("acknowledged", "1").containsEntry("replicas", "n1,n2,n3");
     }
 
     @Test
@@ -98,8 +97,12 @@ class DatacentersTest {
 
     @Test
     void aRetryIsNotAnsweredByTheFarReplicasOfItsFirstAttempt() {
+        // An owner takes no offer whose attempt is as old as its process.
+        cluster.pass(Duration.ofSeconds(1));
         cluster.hold(message -> nodes(2, 3).contains(message.to()));
-        answer(put(1, QUORUM, Mode.STRICT, 1));
+        var first = put(1, QUORUM, Mode.STRICT, 1);
+        cluster.pass(Duration.ofMillis(100));
+        answer(first);
         var retry = put(1, LOCAL_QUORUM, Mode.STRICT, 2);
         assertThat(retry).isNotDone();
         cluster.releaseAll();
@@ -112,16 +115,6 @@ class DatacentersTest {
                 .contains("datacenter north");
         assertThat(failure(put(9, LOCAL_QUORUM, Mode.SLOPPY, 1)).kind()).isEqualTo(Failure.Kind.QUORUM_INVALID);
         assertThat(values(get(9, QUORUM, Mode.STRICT))).isEmpty();
-    }
-
-    @Test
-    void isRefusedUntilTheClusterIsUpgraded() {
-        cluster = atLevel(1);
-        assertThat(failure(put(1, LOCAL_QUORUM, Mode.STRICT, 1)).details().get("cause"))
-                .contains("level 1", "kvctl cluster upgrade");
-        cluster.commit(ring -> ring.level(2));
-        cluster.allAdoptTheRing();
-        assertThat(values(get(1, LOCAL_QUORUM, Mode.STRICT))).isEmpty();
     }
 
     @Test
@@ -141,13 +134,12 @@ class DatacentersTest {
         assertThat(values(get(4, ONE, Mode.STRICT))).containsExactly("v");
     }
 
-    private static ManualCluster atLevel(int level) {
+    private static ManualCluster inThreeDatacenters() {
         List<String> names = List.of("east", "west", "north");
         List<Member> members = IntStream.range(0, 9)
                 .mapToObj(i -> new Member(new NodeId(i + 1), 1, names.get(i / 4), "r" + i, "h" + i))
                 .toList();
-        return new ManualCluster(
-                RingState.of(SlotTable.of(1, 0, members, List.of(nodes(5, 6, 7, 1, 2, 3))), List.of(), level));
+        return new ManualCluster(RingState.of(SlotTable.of(1, 0, members, List.of(nodes(5, 6, 7, 1, 2, 3)))));
     }
 
     private static List<NodeId> nodes(int... numbers) {

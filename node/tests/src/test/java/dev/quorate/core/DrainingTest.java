@@ -42,9 +42,12 @@ class DrainingTest {
 
     @Test
     void aDrainingNodeRefusesClientsButServesItsPeers() {
+        Bytes context = answer(write(cluster, first, ManualCluster.put("k", "first", Bytes.EMPTY)))
+                .contextToken();
         cluster.node(second).core().drain();
         assertThat(failure(cluster.get(second, "k", 1)).kind()).isEqualTo(Failure.Kind.NODE_DRAINING);
-        assertThat(answer(write(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY)))
+        // With a context it is not offered, and so leaves for all owners before the announcement arrives.
+        assertThat(answer(write(cluster, first, ManualCluster.put("k", "v", context)))
                         .report()
                         .acknowledged())
                 .contains(second);

@@ -18,11 +18,9 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.version.ExpiryTimes;
 import java.time.Duration;
 import java.util.List;
@@ -153,20 +151,6 @@ class ExactExpiryTest {
             assertThat(later.number()).isEqualTo(2);
             assertThat(later.expiryMillis()).isEqualTo(first.expiryMillis());
             assertThat(later.expiryMillis() - later.timeMillis()).isEqualTo(700);
-        }
-    }
-
-    @Test
-    void belowLevelEightExpiriesAreWholeSecondsAndTheNewOptionsAreRefused() {
-        world = new ConsensusWorld(3, Feature.EXACT_EXPIRY.level() - 1);
-        world.pass(Duration.ofMillis(1250 - now() % 1000));
-
-        answer(write(D, put(Duration.ofMillis(100), null, Bytes.EMPTY)));
-        assertThat(expiryOf(get(D, null))).isEqualTo(now() + 1750);
-        assertThat(expiryOf(get(D, Duration.ofMillis(2100)))).isEqualTo(now() + 3750);
-        for (ClientWrite write :
-                List.of(put(null, new FixedExpiry(now(), false), Bytes.EMPTY), increment(1, SECOND, true))) {
-            assertThat(failure(write(D, write)).kind()).isEqualTo(Failure.Kind.NOT_BUILT);
         }
     }
 

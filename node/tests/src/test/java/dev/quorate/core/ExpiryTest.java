@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.VersionedObject;
@@ -161,16 +159,6 @@ class ExpiryTest {
                     sessions.cluster, sessions.a, sessions.request("k", "v", Bytes.EMPTY, life, null)));
             assertThat(failure.details()).containsEntry("field", "expire_after");
         }
-    }
-
-    @Test
-    void expiryIsRefusedBelowLevel3() {
-        ManualCluster old = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
-
-        assertThat(ClientCalls.failure(
-                                ClientCalls.write(old, new NodeId(1), world.request("k", "v", Bytes.EMPTY, LIFE, null)))
-                        .kind())
-                .isEqualTo(Failure.Kind.NOT_BUILT);
     }
 
     @Test

@@ -71,7 +71,7 @@ class ForwardingTest {
     void forwardedOperationsCountAsUnderWay() {
         ManualCluster five = new ManualCluster(5, 3, BlindWrites.OVERWRITE_SEEN);
         NodeId outsider = outsider(five, "k");
-        five.hold(message -> message.request() instanceof PeerRequest.Replicate);
+        five.hold(message -> message.request() instanceof PeerRequest.Offer);
         begun(five.write(outsider, ManualCluster.put("k", "v", Bytes.EMPTY)));
         five.deliver();
         int underWay = five.owners("k").stream()

@@ -3,7 +3,6 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.ring.StagedChange;
@@ -12,7 +11,6 @@ import dev.quorate.core.topology.PlanOutcome;
 import dev.quorate.core.topology.RingPlan;
 import dev.quorate.core.topology.RingPlan.Overfill;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -21,8 +19,8 @@ import org.junit.jupiter.api.Test;
 final class GossipedScopeTest {
     private static final long MIB = 1 << 20;
 
-    private final ManualCluster cluster = new ManualCluster(
-            RingState.of(SlotAllocator.initial(CoreNode.members(4), 3, 6), List.of(), Feature.SCALING.level()));
+    private final ManualCluster cluster =
+            new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(4), 3, 6)));
 
     @Test
     void aPlanKnowsTheDisksOfOtherNodesAndALoadThatTheyHaveNotAnnounced() {

@@ -12,7 +12,6 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.storage.OrderTable;
@@ -45,7 +44,7 @@ final class GroupWorld {
     GroupWorld(Duration scrubPeriod) {
         Duration soon = Duration.ofMillis(100);
         this.cluster = new ManualCluster(
-                RingState.of(SlotAllocator.initial(CoreNode.members(3), 3, 3), List.of(), Feature.LATEST_LEVEL),
+                RingState.of(SlotAllocator.initial(CoreNode.members(3), 3, 3)),
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 new AntiEntropyConfig(
                         true, EXCHANGES, soon, soon, Duration.ofSeconds(2), 4, 50_000, 32 << 20, scrubPeriod),

@@ -18,7 +18,6 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
@@ -90,8 +89,7 @@ final class GrowthWorld extends Testbed<GrowthWorld.Node> {
         List<NodeId> row = IntStream.range(0, width)
                 .mapToObj(position -> new NodeId(5 - position))
                 .toList();
-        this.first = RingState.of(
-                SlotTable.of(1, 2, CoreNode.members(5), Collections.nCopies(4, row)), List.of(), Feature.LATEST_LEVEL);
+        this.first = RingState.of(SlotTable.of(1, 2, CoreNode.members(5), Collections.nCopies(4, row)));
         this.bucket = new Bucket(
                 "default",
                 1,

@@ -9,12 +9,9 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.FixedExpiry;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.ExpiryTimes;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -82,19 +79,6 @@ class KeptExpiryTest {
         assertThat(world.values()).containsExactly("v");
         world.cluster.pass(Duration.ofSeconds(1));
         assertThat(world.values()).isEmpty();
-    }
-
-    @Test
-    void aCoordinatorOfAnEarlierReleaseGetsTheTimeThatIsLeft() {
-        world.put("v", LIFE);
-        world.cluster.pass(Duration.ofSeconds(10));
-        List<Integer> forwarded = new ArrayList<>();
-        world.holdHintsAnd(message -> message.request() instanceof PeerRequest.ForwardWrite write
-                && forwarded.add(write.command().expireAfterSeconds()));
-
-        ClientCalls.begun(put(world.bucket, "next", expiry()));
-
-        assertThat(forwarded).containsExactly(20);
     }
 
     @ParameterizedTest

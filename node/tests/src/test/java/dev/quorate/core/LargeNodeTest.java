@@ -13,7 +13,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RecordCodec;
@@ -50,7 +49,7 @@ class LargeNodeTest {
     }
 
     private void setBuckets(BucketCatalog catalog) {
-        cluster.commit(edit -> edit.level(Feature.LATEST_LEVEL).buckets(catalog));
+        cluster.commit(edit -> edit.buckets(catalog));
         cluster.allAdoptTheRing();
     }
 

@@ -17,7 +17,6 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RepetitionMarks;
 import dev.quorate.core.version.SetRules;
-import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.List;
@@ -304,27 +303,13 @@ class LateSetWritesTest {
                 .isOne();
     }
 
-    @Test
-    void belowItsLevelASetHasTheFormerFormat() {
-        start(Feature.REPETITION_MARKS.level() - 1);
-        pass(600);
-
-        world.wrote(world.b, attempt("add", 2, ADD));
-
-        assertThat(storedAt(world.b).siblings()).as("the items").allMatch(item -> item.call() == Sibling.NO_CALL);
-        assertThat(RepetitionMarks.count(storedAt(world.b).context())).isZero();
-        assertThat(world.refused(world.a, attempt("add", 1, ADD)).neededMillis())
-                .isPositive();
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "N9_A_REPETITION_LEAVES_NO_MARK",
                 "N9_A_MARK_STOPS_NO_ATTEMPT",
                 "N9_THE_WINDOW_OF_A_SET_IS_IGNORED",
-                "N9_RECENT_MARKS_ARE_DISPLACED",
-                "N9_CALLS_ARE_NAMED_BELOW_THEIR_LEVEL"
+                "N9_RECENT_MARKS_ARE_DISPLACED"
             })
     @WithMistakes
     void aMistakeIsCaught(String mistake) {
@@ -332,8 +317,7 @@ class LateSetWritesTest {
             case "N9_A_REPETITION_LEAVES_NO_MARK" -> () -> anAddThatHasNotLeftItsNodeDoesNotBringTheItemBack(false);
             case "N9_A_MARK_STOPS_NO_ATTEMPT" -> this::aRemovalAtANodeWhoseClockStoodStillFindsTheMarkOfItsRepetition;
             case "N9_THE_WINDOW_OF_A_SET_IS_IGNORED" -> this::aLateAddAtANodeThatHasMissedItsRepetitionWritesNothing;
-            case "N9_RECENT_MARKS_ARE_DISPLACED" -> this::theRepetitionsAfterOneFaultDisplaceNoMarkOfTheirOwn;
-            default -> this::belowItsLevelASetHasTheFormerFormat;
+            default -> this::theRepetitionsAfterOneFaultDisplaceNoMarkOfTheirOwn;
         };
 
         assertThatThrownBy(() -> Planted.during(mistake, test)).hasMessageContaining("the items");

@@ -35,8 +35,7 @@ class LatestBucketTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void sequentialWritesReadBackTheLastWithClocksAnHourApart(int n) {
-        ManualCluster cluster = new ManualCluster(
-                RingState.of(SlotAllocator.initial(CoreNode.members(n + 1), n, 3), List.of(), Feature.LATEST_LEVEL));
+        ManualCluster cluster = new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(n + 1), n, 3)));
         BucketCatalog buckets = cluster.committedRing()
                 .buckets()
                 .or(cluster.node(1).core().shard().replica().keyspace().buckets())

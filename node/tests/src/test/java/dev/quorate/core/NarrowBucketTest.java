@@ -11,7 +11,6 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.Table;
 import java.time.Duration;
@@ -42,7 +41,7 @@ class NarrowBucketTest {
     private void setReplicas(int n) {
         BucketCatalog catalog = BucketCatalog.NONE.or(
                 List.of(LifecycleWorld.bucket("default", 1, 3, 0), LifecycleWorld.bucket("narrow", 9, n, 0)));
-        cluster.commit(edit -> edit.level(Feature.COLLECTING.level()).buckets(catalog));
+        cluster.commit(edit -> edit.buckets(catalog));
         cluster.allAdoptTheRing();
         cluster.pass(TWO_ROUNDS);
     }

@@ -14,7 +14,6 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import java.time.Duration;
@@ -38,8 +37,7 @@ class PausedLeaseOwnerTest {
     private NodeId second;
 
     private void start(int nodes) {
-        cluster = new ManualCluster(RingState.of(
-                SlotAllocator.initial(CoreNode.members(nodes), nodes, 3), List.of(), Feature.LATEST_LEVEL));
+        cluster = new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(nodes), nodes, 3)));
         BucketCatalog buckets = cluster.committedRing()
                 .buckets()
                 .or(cluster.node(1).core().shard().replica().keyspace().buckets());

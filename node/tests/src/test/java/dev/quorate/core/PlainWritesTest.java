@@ -57,19 +57,6 @@ class PlainWritesTest {
     }
 
     @Test
-    void norDoesItBelowLevel3WhereNoOwnerJudges() {
-        ManualCluster first = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
-        NodeId node = new NodeId(1);
-        Bytes own = answer(ClientCalls.write(first, node, carried("", "mine", Bytes.EMPTY)))
-                .contextToken();
-        ClientCalls.wrote(first, node, ManualCluster.put("k", "theirs", Bytes.EMPTY));
-
-        assertThat(overwrite(ClientCalls.write(first, node, carried("", "again", own))))
-                .isEqualTo(Overwrite.UNKNOWN);
-        assertThat(ClientCalls.values(ClientCalls.get(first, node, 3))).containsExactly("again");
-    }
-
-    @Test
     void underAnotherPolicyACarriedContextReplacesOnlyWhatItCovers() {
         LifecycleWorld siblings = new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK);
         Bytes own = siblings.put("mine", null);

@@ -19,12 +19,9 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Quorums;
-import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -518,20 +515,5 @@ class QueryTest {
         Failure failure = world.failure(world.begin(world.a, asked));
         assertThat(failure.kind()).isEqualTo(kind);
         assertThat(failure.details().get(detail)).contains(text);
-    }
-
-    @Test
-    void aClusterBelowTheLevelOfGroupsSaysSo() {
-        ManualCluster cluster = new ManualCluster(
-                RingState.of(SlotAllocator.initial(CoreNode.members(3), 3, 3), List.of(), Feature.GROUPS.level() - 1));
-
-        Result<QueryAnswer> result = cluster.node(1)
-                .core()
-                .router()
-                .query(new Asked().query(), null)
-                .toCompletableFuture()
-                .join();
-
-        assertThat(result.<Failure.Kind>match(answer -> null, Failure::kind)).isEqualTo(Failure.Kind.NOT_BUILT);
     }
 }

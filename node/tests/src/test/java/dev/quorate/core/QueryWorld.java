@@ -23,7 +23,6 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -169,7 +168,7 @@ final class QueryWorld {
 
     QueryWorld(UnaryOperator<Bucket> settings, List<Member> members) {
         this.cluster = new ManualCluster(
-                RingState.of(SlotAllocator.initial(members, 3, 3), List.of(), Feature.LATEST_LEVEL),
+                RingState.of(SlotAllocator.initial(members, 3, 3)),
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 ONLY_FOR_RECOVERY,
                 ReplicationConfig.DEFAULTS);

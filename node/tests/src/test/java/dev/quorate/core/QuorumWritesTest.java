@@ -51,9 +51,10 @@ class QuorumWritesTest {
         // after a while.
         CompletableFuture<Result<ClientAnswer>> write =
                 cluster.write(first, ManualCluster.put("k", "after", Bytes.EMPTY));
-        CompletableFuture<Result<ClientAnswer>> read = cluster.get(third, "k", 2);
-        cluster.pass(Duration.ofMillis(990));
+        cluster.pass(Duration.ofMillis(20));
         assertThat(answer(write).report().acknowledged()).containsExactlyInAnyOrder(first, third);
+        CompletableFuture<Result<ClientAnswer>> read = cluster.get(third, "k", 2);
+        cluster.pass(Duration.ofMillis(970));
         assertThat(values(read)).containsExactly("after");
         assertThat(cluster.node(first).core().router().peers().reachable(second))
                 .isFalse();
@@ -101,12 +102,12 @@ class QuorumWritesTest {
         begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
         cluster.deliver();
         List<PeerReply> replies = new ArrayList<>();
-        PeerRequest replicate = sent.get(0);
+        PeerRequest replicate = ((PeerRequest.Offer) sent.get(0)).write();
         replica.core().router().onPeerRequest(first, replicate, Duration.ofSeconds(1), replies::add);
         assertThat(replica.count("replica_merges_unchanged_total")).isEqualTo(1);
         assertThat(replies).isEmpty();
         replica.storage.sync();
-        assertThat(replies).containsExactly(PeerReply.Replicated.INSTANCE);
+        assertThat(replies).singleElement().isInstanceOf(PeerReply.Replicated.class);
     }
 
     @Test
@@ -123,14 +124,16 @@ class QuorumWritesTest {
 
     @Test
     void aQuorumMissedAtTheDeadlineNamesTheReplicasThatAcknowledged() {
-        cluster.hold(message -> !message.to().equals(first));
-        CompletableFuture<Result<ClientAnswer>> put = cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY));
+        cluster.hold(message -> message.to().equals(third));
+        CompletableFuture<Result<ClientAnswer>> put = cluster.write(first, withW("k", "v", "", 1, 3));
         cluster.pass(Duration.ofMillis(1900));
         assertThat(put).isNotDone();
         cluster.pass(Duration.ofMillis(200));
         Failure failure = failure(put);
         assertThat(failure.kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
         assertThat(failure.kind().nothingWritten()).isFalse();
-        assertThat(failure.details()).containsEntry("acknowledged", "1").containsEntry("nodes", first.toString());
+        assertThat(failure.details()).containsEntry("acknowledged", "2");
+        assertThat(failure.details().get("nodes").split(","))
+                .containsExactlyInAnyOrder(first.toString(), second.toString());
     }
 }

@@ -11,7 +11,6 @@ import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
@@ -36,18 +35,7 @@ class RecordPagesTest {
     private static final Duration SOON = Duration.ofSeconds(4);
 
     private final List<SimMessage> seen = new ArrayList<>();
-    private FilledCluster world = new FilledCluster(Feature.LATEST_LEVEL, 1, 1200);
-
-    @Test
-    void belowTheLevelOfPagesAMoveSendsWhatThePreviousReleaseKnows() {
-        world = new FilledCluster(Feature.RECORD_PAGES.level() - 1, 1, 600);
-        world.fill(key -> false);
-        watch();
-        world.moveAllFromThird();
-        world.cluster.pass(SOON);
-        assertThat(world.root(4)).isEqualTo(world.root(1));
-        assertThat(seen).noneMatch(message -> message.request() instanceof PeerRequest.StoreRecords);
-    }
+    private FilledCluster world = new FilledCluster(1, 1200);
 
     @Test
     void aPageIsAnsweredOnlyAfterItsSync() {
@@ -218,7 +206,7 @@ class RecordPagesTest {
     @ParameterizedTest
     @CsvSource({"0, 0", "1, 100", "3, 100"})
     void thePressureOfEitherNodeSlowsARefill(int busyNode, int leastMillis) {
-        world = new FilledCluster(Feature.LATEST_LEVEL, 1, 6000);
+        world = new FilledCluster(1, 6000);
         world.fill(key -> false);
         world.cluster.node(2).disconnect();
         world.wipe(3);

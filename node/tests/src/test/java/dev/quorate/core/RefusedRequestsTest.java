@@ -29,7 +29,8 @@ class RefusedRequestsTest {
         Bytes nothing = answer(get(cluster, first, 3)).contextToken();
         ClientWrite ifAbsent = ifAbsent("k", "v", nothing);
         wrote(cluster, first, ifAbsent);
-        assertThat(failure(cluster.write(first, ifAbsent)).kind()).isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+        assertThat(failure(ClientCalls.write(cluster, first, ifAbsent)).kind())
+                .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
     }
 
     @Test
@@ -100,7 +101,8 @@ class RefusedRequestsTest {
     @Test
     void ifAbsentIsRefusedIfThereIsAValue() {
         wrote(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY));
-        assertThat(failure(cluster.write(first, ifAbsent("k", "w"))).kind())
+        assertThat(failure(ClientCalls.write(cluster, first, ifAbsent("k", "w")))
+                        .kind())
                 .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
     }
 

@@ -30,13 +30,19 @@ import org.junit.jupiter.api.Test;
 
 /** A client that does not know the outcome of its write sends it again, with the same request id. */
 class RetriedWritesTest {
-    private final ManualCluster cluster = new ManualCluster(3, 3, BlindWrites.OVERWRITE_SEEN);
+    private ManualCluster cluster = new ManualCluster(3, 3, BlindWrites.OVERWRITE_SEEN);
     private final NodeId first = cluster.owners("k").get(0);
     private final NodeId second = cluster.owners("k").get(1);
     private final NodeId third = cluster.owners("k").get(2);
 
+    /** A put that keeps siblings is not offered, so its coordinator stores it whether or not another owner answers. */
+    private void storeWithoutOffers() {
+        cluster = new ManualCluster(3, 3, BlindWrites.SIBLING);
+    }
+
     @Test
     void aRetryAtTheSameCoordinatorIsTheSameWrite() {
+        storeWithoutOffers();
         cluster.hold(message -> !message.to().equals(first));
         ClientWrite attempt1 = identified("k", "v", "id-1", 1);
         CompletableFuture<Result<ClientAnswer>> put = cluster.write(first, attempt1);
@@ -97,6 +103,7 @@ class RetriedWritesTest {
 
     @Test
     void aRetryOfAMintedWriteThatWaitsTooLongIsUnknown() {
+        storeWithoutOffers();
         cluster.hold(message -> !message.to().equals(first));
         CompletableFuture<Result<ClientAnswer>> put = cluster.write(first, identified("k", "v", "id-1", 1));
         cluster.pass(Duration.ofSeconds(3));
@@ -117,6 +124,7 @@ class RetriedWritesTest {
 
     @Test
     void aRetryOfAMintedWriteThatFindsTheKeysQueueFullIsUnknown() {
+        storeWithoutOffers();
         cluster.hold(message -> !message.to().equals(first));
         begun(cluster.write(first, identified("k", "v", "id-1", 1)));
         cluster.pass(Duration.ofSeconds(3));
@@ -134,6 +142,7 @@ class RetriedWritesTest {
         wrote(cluster, first, identified("k", "v", "id-1", 1));
         cluster.node(first).storage.holdSyncs();
         begun(cluster.write(first, ManualCluster.put("another", "v", Bytes.EMPTY)));
+        cluster.deliver();
         CompletableFuture<Result<ClientAnswer>> retry = cluster.write(first, identified("k", "v", "id-1", 2));
         assertThat(retry).isNotDone();
         cluster.pass(Duration.ofSeconds(3));
@@ -142,6 +151,7 @@ class RetriedWritesTest {
 
     @Test
     void aRetryIsNotAcknowledgedWithARecordThatLostTheFirstAttempt() {
+        storeWithoutOffers();
         // Only this node had the first attempt. Its record was damaged, and replaced by those of the others.
         cluster.hold(message -> !message.to().equals(first));
         begun(cluster.write(first, identified("k", "a", "id-1", 1)));

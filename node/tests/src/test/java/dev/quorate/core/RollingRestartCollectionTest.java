@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.storage.Table;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,19 +45,11 @@ class RollingRestartCollectionTest {
     @ParameterizedTest
     @MethodSource("clusterSizes")
     void onlyTheKeysOfTheLastHalfHourWait(int nodes) {
-        assertThat(minutesOfDeletesLeft(nodes, Feature.SCALABLE_COLLECTION.level()))
-                .isLessThan(30);
+        assertThat(minutesOfDeletesLeft(nodes)).isLessThan(30);
     }
 
-    @Test
-    void belowItsLevelNearlyAllKeysWait() {
-        assertThat(minutesOfDeletesLeft(3, Feature.SCALABLE_COLLECTION.level() - 1))
-                .isGreaterThan(MINUTES - 5);
-    }
-
-    private double minutesOfDeletesLeft(int nodes, int level) {
-        cluster =
-                new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(nodes), 3, 5), List.of(), level));
+    private double minutesOfDeletesLeft(int nodes) {
+        cluster = new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(nodes), 3, 5)));
         cluster.restartWith(TIMES);
         int ticksPerRestart = 3 * TICKS_PER_MINUTE;
         for (int tick = 0; tick < MINUTES * TICKS_PER_MINUTE; tick++) {
@@ -84,7 +73,7 @@ class RollingRestartCollectionTest {
                 .distinct()
                 .count();
         double minutes = (double) keys / (KEYS_PER_TICK * TICKS_PER_MINUTE);
-        System.out.printf("%d nodes at level %d keep the tombstones of %.1f minutes%n", nodes, level, minutes);
+        System.out.printf("%d nodes keep the tombstones of %.1f minutes%n", nodes, minutes);
         return minutes;
     }
 

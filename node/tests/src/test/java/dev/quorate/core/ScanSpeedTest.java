@@ -9,11 +9,9 @@ import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientScan.ScanAnswer;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -33,8 +31,7 @@ class ScanSpeedTest {
     private record Scanned(int keys, int pages, int millis) {}
 
     private void start(int log2Slots, int keys, String value) {
-        cluster = new ManualCluster(RingState.of(
-                SlotAllocator.initial(CoreNode.members(3), 3, log2Slots), List.of(), Feature.LATEST_LEVEL));
+        cluster = new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(3), 3, log2Slots)));
         for (int key = 0; key < keys; key++) {
             var written = cluster.write(FIRST, ManualCluster.put("k" + key, value, Bytes.EMPTY));
             cluster.deliver();

@@ -28,11 +28,16 @@ import org.junit.jupiter.api.Test;
 
 /** Unreachable owners and their fallbacks. Five nodes, three of which own the key. */
 class SloppyQuorumTest {
-    private final ManualCluster cluster = new ManualCluster(5, 3, BlindWrites.OVERWRITE_SEEN);
+    private ManualCluster cluster = new ManualCluster(5, 3, BlindWrites.OVERWRITE_SEEN);
     private final NodeId first = cluster.owners("k").get(0);
     private final NodeId second = cluster.owners("k").get(1);
     private final NodeId third = cluster.owners("k").get(2);
     private final List<NodeId> others = fallbacks();
+
+    /** A put that keeps siblings is not offered, so it waits for no partner before it uses fallbacks (rules.md O12). */
+    private void storeWithoutOffers() {
+        cluster = new ManualCluster(5, 3, BlindWrites.SIBLING);
+    }
 
     @Test
     void aFallbackStoresWritesForAnUnreachableOwner() {
@@ -102,6 +107,7 @@ class SloppyQuorumTest {
 
     @Test
     void aFallbackReplacesARefusingOwnerAtOnceAndASilentOneSoon() {
+        storeWithoutOffers();
         cluster.node(second).storage.refuse(Storage.Pressure.STORAGE_FULL);
         cluster.hold(message -> message.to().equals(third));
         CompletableFuture<Result<ClientAnswer>> put = begin(first, "v", Mode.SLOPPY, 3, 0);
@@ -130,6 +136,7 @@ class SloppyQuorumTest {
 
     @Test
     void aRetriedWriteUsesFallbacksToo() {
+        storeWithoutOffers();
         cluster.hold(message -> !message.to().equals(first));
         CompletableFuture<Result<ClientAnswer>> put = begin(first, "v", Mode.SLOPPY, 3, 0, "id", 1);
         cluster.pass(Duration.ofSeconds(3));

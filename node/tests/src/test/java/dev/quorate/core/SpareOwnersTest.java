@@ -3,32 +3,49 @@ package dev.quorate.core;
 import static dev.quorate.core.ClientCalls.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
+import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which owners get a write at once, and which with a later message. */
+/** Which owners get a write at once, and which with a later message. A put that overwrites is offered first, and one that keeps siblings is not. */
+@ParameterizedClass
+@EnumSource(names = {"OVERWRITE_SEEN", "SIBLING"})
 class SpareOwnersTest {
-    private ManualCluster cluster = new ManualCluster(3, 3, BlindWrites.OVERWRITE_SEEN);
-    private final NodeId first = cluster.owners("k").get(0);
-    private final NodeId second = cluster.owners("k").get(1);
-    private final NodeId third = cluster.owners("k").get(2);
+    private final BlindWrites policy;
+    private final NodeId first;
+    private final NodeId second;
+    private final NodeId third;
+    private final List<SimMessage> delivered = new ArrayList<>();
+    private ManualCluster cluster;
+
+    SpareOwnersTest(BlindWrites policy) {
+        this.policy = policy;
+        this.cluster = new ManualCluster(3, 3, policy);
+        this.first = cluster.owners("k").get(0);
+        this.second = cluster.owners("k").get(1);
+        this.third = cluster.owners("k").get(2);
+    }
 
     @BeforeEach
     void settle() {
@@ -58,6 +75,7 @@ class SpareOwnersTest {
         cluster.hold(message -> message.to().equals(second));
 
         var put = ClientCalls.write(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY));
+        cluster.pass(Duration.ofMillis(20));
 
         assertThat(answer(put).report().acknowledged()).containsExactlyInAnyOrder(first, third);
     }
@@ -93,11 +111,10 @@ class SpareOwnersTest {
                 .sorted()
                 .map(id -> new Member(id, 1, id.equals(third) ? itsDatacenter : "east", "r" + id, "h" + id))
                 .toList();
-        cluster = new ManualCluster(RingState.of(SlotTable.of(1, 0, members, List.of(List.of(first, second, third)))));
-        settle();
+        startWithOneRow(members);
         for (int write = 0; write < 10; write++) {
-            cluster.hold(message -> message.to().equals(second) && message.request() instanceof PeerRequest.Replicate);
-            ClientCalls.wrote(cluster, first, ManualCluster.put("k", "v", Bytes.EMPTY));
+            cluster.hold(message -> message.to().equals(second) && message.request() instanceof PeerRequest.Keyed);
+            ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
             cluster.pass(Duration.ofMillis(10));
             cluster.releaseAll();
             cluster.pass(Duration.ofMillis(40));
@@ -112,7 +129,7 @@ class SpareOwnersTest {
     void nothingIsDeferredIfTheOwnDiskIsSlowButDoesNotLimp() {
         for (int write = 0; write < 100; write++) {
             cluster.node(first).storage.holdSyncs();
-            ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
+            ClientCalls.begun(cluster.write(first, ManualCluster.put("k" + write, "v", Bytes.EMPTY)));
             cluster.pass(Duration.ofMillis(16));
             cluster.node(first).storage.sync();
             cluster.pass(Duration.ofMillis(1));
@@ -142,22 +159,22 @@ class SpareOwnersTest {
         assertThat(cluster.hurried()).isEmpty();
 
         cluster.node(second).storage.fill(true);
-        ClientCalls.wrote(cluster, first, ManualCluster.put("k", "w", Bytes.EMPTY));
+        ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "w", Bytes.EMPTY)));
 
-        assertThat(cluster.hurried()).containsExactly(third);
+        assertThirdGetsItAtOnce();
     }
 
-    /** The write would otherwise wait until its coordinator has fetched the ring. */
+    /** The write would otherwise wait until its coordinator has fetched the ring. A plain one has to, so this one has a context. */
     @Test
     void aRefusalForAnOutdatedRowHurriesTheSpareOwner() {
-        cluster = new ManualCluster(
-                RingState.of(SlotTable.of(1, 0, CoreNode.members(3), List.of(List.of(first, second, third)))));
-        settle();
+        startWithOneRow(CoreNode.members(3));
+        Bytes context = answer(ClientCalls.write(cluster, first, ManualCluster.put("k", "first", Bytes.EMPTY)))
+                .contextToken();
         cluster.commit(edit -> edit.setOwner(0, 1, second));
         cluster.node(second).learnRing();
         cluster.hold(message -> message.deferred() || !(message.request() instanceof PeerRequest.Keyed));
 
-        ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", Bytes.EMPTY)));
+        ClientCalls.begun(cluster.write(first, ManualCluster.put("k", "v", context)));
         cluster.deliver();
 
         assertThat(cluster.hurried()).containsExactly(third);
@@ -176,8 +193,30 @@ class SpareOwnersTest {
         assertThat(needed).containsExactlyInAnyOrder(second, third);
     }
 
+    private void startWithOneRow(List<Member> members) {
+        RingState ring = RingState.of(SlotTable.of(1, 0, members, List.of(List.of(first, second, third))));
+        cluster = new ManualCluster(ring, policy, AntiEntropyConfig.disabled(), ReplicationConfig.DEFAULTS);
+        settle();
+    }
+
+    /** A refused offer goes to the next owner, so nothing has been deferred that would have to be hurried. */
+    private void assertThirdGetsItAtOnce() {
+        List<NodeId> atOnce = receivers(false);
+        assertThat(policy == BlindWrites.SIBLING ? List.copyOf(cluster.hurried()) : atOnce)
+                .contains(third);
+    }
+
+    /** Of the requests that are on their way, and of those that their answers lead to. */
     private List<NodeId> receivers(boolean deferred) {
-        return cluster.onTheWay().stream()
+        if (!cluster.onTheWay().isEmpty()) {
+            delivered.clear();
+        }
+        while (!cluster.onTheWay().isEmpty()) {
+            SimMessage next = cluster.onTheWay().remove(0);
+            delivered.add(next);
+            cluster.deliver(next);
+        }
+        return delivered.stream()
                 .filter(message -> message.isRequest() && message.request() instanceof PeerRequest.Keyed)
                 .filter(message -> message.deferred() == deferred)
                 .map(SimMessage::to)

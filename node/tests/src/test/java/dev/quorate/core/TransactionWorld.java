@@ -20,7 +20,6 @@ import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +51,6 @@ final class TransactionWorld {
 
     final ConsensusWorld nodes = new ConsensusWorld(
             3,
-            Feature.LATEST_LEVEL,
             new LifecycleConfig(
                     WINDOW.multipliedBy(2),
                     Duration.ofHours(1),

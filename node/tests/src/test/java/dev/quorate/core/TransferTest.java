@@ -19,7 +19,6 @@ import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket.BlindWrites;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.PreferenceList;
@@ -586,7 +585,7 @@ class TransferTest {
         put("k", "v");
         PeerRequest write = write(object(second), PeerRequest.Keyed.ANY_ROW);
         cluster.hold(message -> message.request() instanceof PeerRequest.FetchRing);
-        cluster.commit(edit -> edit.level(Feature.DISKS.level()).setOwner(slot, 0, from));
+        cluster.commit(edit -> edit.setOwner(slot, 0, from));
         node(from).learnRing();
         node(from).storage.clear();
         node(from).start();

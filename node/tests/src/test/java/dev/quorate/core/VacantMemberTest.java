@@ -14,7 +14,6 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.SlotAllocator;
@@ -33,8 +32,7 @@ class VacantMemberTest {
     private RingVersion before;
 
     private void vacate() {
-        cluster = new ManualCluster(
-                RingState.of(SlotAllocator.initial(CoreNode.members(3), 3, 3), List.of(), Feature.LATEST_LEVEL));
+        cluster = new ManualCluster(RingState.of(SlotAllocator.initial(CoreNode.members(3), 3, 3)));
         cluster.pass(Duration.ofSeconds(2));
         before = cluster.committedRing().version();
         cluster.commit(edit -> edit.node(cluster.committedRing().node(VACANT).withoutDisk()));

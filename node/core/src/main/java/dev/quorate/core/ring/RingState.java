@@ -135,7 +135,7 @@ public final class RingState {
 
     /** The same with further nodes that have been admitted to join. */
     public static RingState of(SlotTable table, List<Member> joining) {
-        return of(table, joining, Feature.FIRST_LEVEL);
+        return of(table, joining, Feature.LATEST_LEVEL);
     }
 
     /** The same at any level. */

@@ -22,7 +22,7 @@ class CredentialTest {
 
     private static CurrentRing ring(UserCatalog users) {
         Member member = new Member(new NodeId(1), 1, "dc", "rack", "host");
-        return new CurrentRing(RingState.of(SlotAllocator.initial(List.of(member), 1, 1), List.of(), 4)
+        return new CurrentRing(RingState.of(SlotAllocator.initial(List.of(member), 1, 1))
                 .edit()
                 .users(users)
                 .build());
@@ -47,10 +47,7 @@ class CredentialTest {
         assertThat(access.none().objectionTo("GetConfig", Need.ADMIN, true)).isNotNull();
         assertThat(access.none().objectionTo("Check", Need.USER, false)).isNull();
 
-        CurrentRing ring = ring(UserCatalog.NONE);
-        access.follow(ring);
-        assertThat(access.none().objectionTo("Check", Need.USER, false)).isNull();
-        ring.adopt(ring.state().edit().level(5).build());
+        access.follow(ring(UserCatalog.NONE));
         assertThat(access.none().objectionTo("Check", Need.USER, true)).isNotNull();
 
         assertThat(access.none().objectionTo("Found", Need.FOUNDING, true)).isNotNull();

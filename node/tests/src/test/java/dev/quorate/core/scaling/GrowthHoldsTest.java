@@ -3,7 +3,6 @@ package dev.quorate.core.scaling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingEdit;
@@ -16,10 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GrowthHoldsTest {
-    private final RingState ring = RingState.of(
-            SlotAllocator.initial(List.of(new Member(new NodeId(1), 1, "dc", "rack", "host")), 1, 2),
-            List.of(),
-            Feature.LATEST_LEVEL);
+    private final RingState ring =
+            RingState.of(SlotAllocator.initial(List.of(new Member(new NodeId(1), 1, "dc", "rack", "host")), 1, 2));
 
     @Test
     void noNodeJoinsWhileMoreReplicasAreStaged() {

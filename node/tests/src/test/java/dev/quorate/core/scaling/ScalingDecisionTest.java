@@ -7,7 +7,6 @@ import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Work;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeStatus;
@@ -390,7 +389,7 @@ final class ScalingDecisionTest {
             members.add(new Member(new NodeId(number), weight, labels[0], labels[1], "h" + number));
             work.put(number, each);
         }
-        ring = RingState.of(SlotAllocator.initial(members, 3, 6), List.of(), Feature.SCALING.level());
+        ring = RingState.of(SlotAllocator.initial(members, 3, 6));
         change(edit -> edit.scaling(settings(30, 1000, 0)));
     }
 

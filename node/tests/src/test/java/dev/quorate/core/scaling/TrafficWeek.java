@@ -1,7 +1,6 @@
 package dev.quorate.core.scaling;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -120,7 +119,7 @@ final class TrafficWeek implements Clock {
     private void found(int nodes) {
         List<Member> members =
                 IntStream.rangeClosed(1, nodes).mapToObj(TrafficWeek::member).toList();
-        ring = RingState.of(SlotAllocator.initial(members, REPLICAS, LOG2_SLOTS), List.of(), Feature.SCALING.level())
+        ring = RingState.of(SlotAllocator.initial(members, REPLICAS, LOG2_SLOTS))
                 .edit()
                 .scaling(settings)
                 .build();

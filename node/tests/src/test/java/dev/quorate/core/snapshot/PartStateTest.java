@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.ring.RingState;
@@ -28,7 +27,7 @@ class PartStateTest {
         List<Member> members = IntStream.rangeClosed(1, nodes)
                 .mapToObj(number -> new Member(new NodeId(number), 1, "dc", "rack", "host" + number))
                 .toList();
-        return RingState.of(SlotAllocator.initial(members, nodes, 2), List.of(), Feature.LATEST_LEVEL);
+        return RingState.of(SlotAllocator.initial(members, nodes, 2));
     }
 
     private void store(RingState ring) {

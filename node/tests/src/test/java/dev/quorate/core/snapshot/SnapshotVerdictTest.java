@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
@@ -24,16 +23,13 @@ class SnapshotVerdictTest {
     private static final List<Bucket> USUAL = List.of(bucket("default", 1, 3, 2));
 
     /** Slot 0 is on n1, n2 and n3, and slot 1 on n2, n3 and n4. */
-    private static final RingState RING = RingState.of(
-            SlotTable.of(
-                    1,
-                    1,
-                    nodes(1, 2, 3, 4).stream()
-                            .map(id -> new Member(id, 1, "dc", "rack", "host-" + id))
-                            .toList(),
-                    List.of(nodes(1, 2, 3), nodes(2, 3, 4))),
-            List.of(),
-            Feature.LATEST_LEVEL);
+    private static final RingState RING = RingState.of(SlotTable.of(
+            1,
+            1,
+            nodes(1, 2, 3, 4).stream()
+                    .map(id -> new Member(id, 1, "dc", "rack", "host-" + id))
+                    .toList(),
+            List.of(nodes(1, 2, 3), nodes(2, 3, 4))));
 
     private static List<NodeId> nodes(int... numbers) {
         return Arrays.stream(numbers).mapToObj(NodeId::new).toList();

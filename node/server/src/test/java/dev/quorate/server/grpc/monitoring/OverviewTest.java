@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.protobuf.util.Durations;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
@@ -28,16 +27,13 @@ import org.junit.jupiter.api.Test;
 
 class OverviewTest {
     private static final List<NodeId> IDS = Stream.of(1, 2, 3).map(NodeId::new).toList();
-    private static final RingState RING = RingState.of(
-            SlotTable.of(
-                    1,
-                    1,
-                    IDS.stream()
-                            .map(id -> new Member(id, 1, "dc1", "rack1", "host-" + id))
-                            .toList(),
-                    List.of(IDS, IDS)),
-            List.of(),
-            Feature.LATEST_LEVEL);
+    private static final RingState RING = RingState.of(SlotTable.of(
+            1,
+            1,
+            IDS.stream()
+                    .map(id -> new Member(id, 1, "dc1", "rack1", "host-" + id))
+                    .toList(),
+            List.of(IDS, IDS)));
 
     private final SortedMap<NodeId, NodeLoad> reports = new TreeMap<>();
     private final SortedMap<NodeId, MemberView> gossip = new TreeMap<>();

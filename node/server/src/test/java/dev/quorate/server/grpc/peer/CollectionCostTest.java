@@ -6,7 +6,6 @@ import dev.quorate.core.ManualCluster;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Test;
 class CollectionCostTest {
     private static final int NODES = Integer.getInteger("collection.nodes", 12);
     private static final int KEYS = Integer.getInteger("collection.keys", 2000);
-    private static final int LEVEL = Integer.getInteger("collection.level", Feature.LATEST_LEVEL);
 
     /** Each node looks once at what is due, and then its run is counted. */
     private static final LifecycleConfig TIMES = new LifecycleConfig(
@@ -55,8 +53,8 @@ class CollectionCostTest {
         List<Member> members = IntStream.rangeClosed(1, nodes)
                 .mapToObj(number -> new Member(new NodeId(number), 1, "dc1", "r" + number, "h" + number))
                 .toList();
-        ManualCluster cluster = new ManualCluster(RingState.of(
-                SlotAllocator.initial(members, 3, SlotAllocator.log2SlotsFor(members, 3)), List.of(), LEVEL));
+        ManualCluster cluster = new ManualCluster(
+                RingState.of(SlotAllocator.initial(members, 3, SlotAllocator.log2SlotsFor(members, 3))));
         cluster.restartWith(TIMES);
         for (int key = 0; key < KEYS; key++) {
             var unused = cluster.write(cluster.owners("k" + key).get(0), ManualCluster.delete("k" + key));
@@ -78,8 +76,8 @@ class CollectionCostTest {
 
         Cost cost = new Cost((double) (lookUps(cluster) - before) / KEYS, (double) bytes / KEYS);
         System.out.printf(
-                "%d keys, %d nodes, level %d: %.1f look-ups and %.0f bytes for each key%n",
-                KEYS, nodes, LEVEL, cost.lookUps, cost.bytes);
+                "%d keys, %d nodes: %.1f look-ups and %.0f bytes for each key%n",
+                KEYS, nodes, cost.lookUps, cost.bytes);
         return cost;
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.FilledCluster;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
 import dev.quorate.simulation.world.SimMessage;
 import dev.quorate.simulation.world.TestStorage;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.Test;
  * leaf has 150 records of 100 bytes, as on a node with ten million keys.
  */
 class MoveCostTest {
-    private static final int LEVEL = Integer.getInteger("move.level", Feature.LATEST_LEVEL);
-
     /** For each key of a node. Every scanned record is decoded once. */
     private record Cost(
             double sent,
@@ -30,7 +27,7 @@ class MoveCostTest {
             double requests,
             double bytes) {}
 
-    private FilledCluster world = new FilledCluster(LEVEL, 60, 150);
+    private FilledCluster world = new FilledCluster(60, 150);
     private long sent;
     private long digests;
     private long requests;
@@ -105,7 +102,7 @@ class MoveCostTest {
     @Test
     @Tag("full")
     void aLargeGroupIsSentOnceAlthoughFourExchangesFindItMissing() {
-        world = new FilledCluster(LEVEL, 1, 5000);
+        world = new FilledCluster(1, 5000);
         world.fill(key -> true);
         Cost cost = costOf("repair of a large group", 3, world::repairAll);
         assertThat(cost.sent).isEqualTo(1);
@@ -134,16 +131,8 @@ class MoveCostTest {
                 requests / keys,
                 bytes / keys);
         System.out.printf(
-                "%s, level %d, for each key: %.3f records and %.3f digests sent, %.3f records scanned, %.3f look-ups, %.3f commits, %.3f requests, %.0f bytes%n",
-                name,
-                LEVEL,
-                cost.sent,
-                cost.digests,
-                cost.scanned,
-                cost.lookUps,
-                cost.commits,
-                cost.requests,
-                cost.bytes);
+                "%s, for each key: %.3f records and %.3f digests sent, %.3f records scanned, %.3f look-ups, %.3f commits, %.3f requests, %.0f bytes%n",
+                name, cost.sent, cost.digests, cost.scanned, cost.lookUps, cost.commits, cost.requests, cost.bytes);
         return cost;
     }
 

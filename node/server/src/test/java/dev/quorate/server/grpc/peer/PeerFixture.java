@@ -38,7 +38,8 @@ public final class PeerFixture {
 
     /** Of n1 and n2. */
     public static RingState ring(int replicas) {
-        return RingState.genesis(List.of(founder(N1, "h1"), founder(N2, "h2")), replicas, 4);
+        return RingState.founding(List.of(founder(N1, "h1"), founder(N2, "h2")), replicas, 4, Feature.LATEST_LEVEL)
+                .build();
     }
 
     private static NodeEntry founder(NodeId id, String host) {

@@ -14,7 +14,6 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.CurrentRing;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
@@ -375,7 +374,7 @@ class PeerGrpcServiceTest {
         Caller running = new Caller();
         running.out.onNext(greetingFrom(1, "h2:7401"));
         assertThat(running.next().hasGreeting()).isTrue();
-        change(edit -> edit.level(Feature.LATEST_LEVEL));
+        change(edit -> edit);
         change(edit -> edit.floor(ring.state().version().packed()));
         assertThat(comebackOf(1)).isEqualTo(Comeback.NONE);
 
@@ -391,8 +390,8 @@ class PeerGrpcServiceTest {
         running.out.onNext(greetingFrom(1, "h2:7401"));
         assertThat(running.next().hasGreeting()).isTrue();
         NodeEntry second = ring.state().node(N2);
-        change(edit -> edit.level(Feature.LATEST_LEVEL)
-                .node(new NodeEntry(second.placement(), "named", "h2:7400", "h2:7401", "h2:7402", second.status())));
+        change(edit -> edit.node(
+                new NodeEntry(second.placement(), "named", "h2:7400", "h2:7401", "h2:7402", second.status())));
         ExchangeRequest.Builder empty = greetingFrom(2, "h2:7401").toBuilder();
         empty.getGreetingBuilder().setHoldsRecords(false);
 
@@ -405,7 +404,7 @@ class PeerGrpcServiceTest {
     @Test
     void aVacantMemberMayStartOverUntilAnotherDiskHasItsPlace() throws Exception {
         NodeEntry second = ring.state().node(N2);
-        change(edit -> edit.level(Feature.LATEST_LEVEL).node(second.withoutDisk()));
+        change(edit -> edit.node(second.withoutDisk()));
         assertThat(comebackOf(1)).isEqualTo(Comeback.DATA_EXPENDABLE);
 
         change(edit -> edit.scaling(ScalingSettings.DEFAULTS.withReplaceAfter(Duration.ofHours(2)))
