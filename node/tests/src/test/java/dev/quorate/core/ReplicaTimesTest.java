@@ -60,7 +60,9 @@ class ReplicaTimesTest {
         cluster.hold(message -> !message.to().equals(FIRST));
         var put = put(FIRST);
         cluster.pass(Duration.ofSeconds(10));
-        assertThat(times(put)).matches("n1 <1 ms(, n[23] (no answer|failed after [0-9]{4} ms)){2}");
+        assertThat(times(put).split(", "))
+                .as("the coordinator has only waited for a partner")
+                .containsExactlyInAnyOrder("n2 no answer", "n3 no answer");
     }
 
     @Test

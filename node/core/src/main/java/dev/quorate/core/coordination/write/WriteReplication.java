@@ -21,6 +21,7 @@ import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -62,6 +63,8 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
     private @Nullable SentRecord replicated;
     private @Nullable ReplicaTimes times;
     private boolean missedMark;
+    // From which this node's own time counts. Its wait for a partner says nothing about its disk.
+    private long ownBegunNanos;
 
     WriteReplication(WriteCoordinator coordinator, WriteAttempt attempt, WriteTerms terms) {
         this.coordinator = coordinator;
@@ -69,6 +72,7 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
         this.node = local.node();
         this.attempt = attempt;
         this.terms = terms;
+        this.ownBegunNanos = terms.begunNanos();
         this.command = terms.command();
         this.semantics = terms.semantics();
         WriteQuorum quorum = coordinator.quorums.forWrite(
@@ -145,6 +149,9 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
             CausalContext effective,
             @Nullable WriteOffer offer,
             CompletionStage<Storage.Durable> durable) {
+        if (offer != null) {
+            ownBegunNanos = node.clock().nanos();
+        }
         VersionedObject object = record.object();
         boolean withAll = command.returnSiblings() && coordinator.sizes.fits(object, command.key());
         CausalContext context = withAll
@@ -219,7 +226,8 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
     @Override
     public void replicaEnded(NodeId replica, boolean stored) {
         if (!attempt.isFinished()) {
-            times = ReplicaTimes.plus(times, local, terms.begunNanos(), replica, stored);
+            long begunNanos = replica.equals(node.self()) ? ownBegunNanos : terms.begunNanos();
+            times = ReplicaTimes.plus(times, local, begunNanos, replica, stored);
         }
         if (lone != null && stored) {
             lone.storedOn(replica);
@@ -230,9 +238,14 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
     }
 
     private String timesIfSlow() {
-        return ReplicaTimes.isSlow(local, terms.begunNanos())
-                ? ReplicaTimes.text(times, local, fanOut.quorum().acknowledged(), terms.owners())
-                : "";
+        if (!ReplicaTimes.isSlow(local, terms.begunNanos())) {
+            return "";
+        }
+        List<NodeId> asked = new ArrayList<>(terms.owners());
+        if (attempt.phase() == WritePhase.OFFERING) {
+            asked.remove(node.self());
+        }
+        return ReplicaTimes.text(times, local, fanOut.quorum().acknowledged(), asked);
     }
 
     /** A judged write waits a moment longer for owners that could make it alone. */
