@@ -63,7 +63,7 @@ final class HintIntake {
                 "hint_intake_keys_per_second",
                 "Hints a second accepted from all nodes together",
                 () -> Math.round(rate.keysPerSecond()));
-        metrics.gauge("hint_intake_halved", "Times the accepted rate was halved", rate::cuts);
+        metrics.gauge("hint_intake_halvings_total", "Times the accepted rate was halved", rate::cuts);
         metrics.gauge("hint_senders", "Nodes delivering hints here", () -> {
             expireLeases();
             return leases.size();

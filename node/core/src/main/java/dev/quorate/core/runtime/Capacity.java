@@ -42,7 +42,7 @@ public final class Capacity {
         metrics.gauge("admission_bytes", "Bytes of current requests and unread answers", () -> bytes);
         metrics.gauge("peer_answer_bytes", "Bytes of unsent answers", () -> peerBytes);
         metrics.gauge("admission_arriving_bytes", "Bytes of incomplete and waiting requests", () -> arrivingBytes);
-        metrics.gauge("admission_bytes_limit", "Bytes above which requests are refused", () -> maxBytes);
+        metrics.gauge("admission_limit_bytes", "Bytes above which requests are refused", () -> maxBytes);
     }
 
     /** Whether there is no room for another request of any client. */

@@ -44,7 +44,7 @@ final class NodeAccess implements AutoCloseable {
         this.insecure = settings.insecure();
         security.onRefusal(audit::rejectedConnection);
         metrics.gauge(
-                "audit_lines_diverted",
+                "audit_diverted_lines_total",
                 "Audit lines in the log: logging.audit not writable",
                 () -> opened == null ? 0 : opened.divertedLines());
     }

@@ -290,7 +290,7 @@ public final class NodeProcess implements AutoCloseable {
                         index == 0 ? listeners : listeners.ofLoop(each.context, access.guardOf(index, each.metrics));
                 servers.add(new LoopServer(cluster, settings, core, each, own, addressBook, network, monitoring));
             }
-            metrics.gauge("log_lines_lost", "Log lines lost: standard error too slow", LogSetup::lostLines);
+            metrics.gauge("log_lost_lines_total", "Log lines lost: standard error too slow", LogSetup::lostLines);
             this.warmUp = new WarmUp(settings.storage().directory(), settings.warmUp(), metrics);
             this.health = new NodeHealth(loop.loops(), core, this::serves);
 

@@ -60,7 +60,6 @@ public final class LogAppender {
         this.groupBatches = metrics.histogram("log_group_batches", "Batches in one sync");
         this.bytesSynced = metrics.counter("log_bytes_total", "Bytes synced");
         // Dashboards of earlier releases may ask for it.
-        metrics.counter("log_loop_syncs_total", "Always 0: only the log's thread syncs");
         metrics.gauge("log_queue_bytes", "Bytes not yet synced", () -> queuedBytes);
     }
 

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.stream.LongStream;
 
 /** Values counted in buckets. Each holds those above the bound before it, up to its own; the last one has no bound. */
-final class LoopHistogram {
-    static final long[] POWERS_OF_TWO =
+final class LoopHistogram implements Metrics.Histogram {
+    private static final long[] POWERS_OF_TWO =
             LongStream.range(0, 39).map(power -> 1L << power).toArray();
 
     /** In nanoseconds, from 100 µs to 10 s. */
-    static final long[] DURATIONS = LongStream.of(
+    private static final long[] DURATIONS = LongStream.of(
                     100,
                     250,
                     500,
@@ -34,38 +34,27 @@ final class LoopHistogram {
     private final long[] counts;
     private double sum;
 
-    /** The two histograms of one metric. Durations are published with both, since earlier releases had only the first. */
-    record Pair(LoopHistogram byPowers, LoopHistogram byDurations) implements Metrics.Histogram {
-        Pair() {
-            this(new LoopHistogram(POWERS_OF_TWO), new LoopHistogram(DURATIONS));
-        }
-
-        @Override
-        public void record(long value) {
-            int power = value <= 1 ? 0 : Long.SIZE - Long.numberOfLeadingZeros(value - 1);
-            byPowers.add(Math.min(power, POWERS_OF_TWO.length), value);
-            int bucket = 0;
-            while (bucket < DURATIONS.length && value > DURATIONS[bucket]) {
-                bucket++;
-            }
-            byDurations.add(bucket, value);
-        }
-
-        Pair plus(Pair other) {
-            return new Pair(byPowers.plus(other.byPowers, 1), byDurations.plus(other.byDurations, 1));
-        }
-
-        Pair copy() {
-            return new Pair(byPowers.copy(), byDurations.copy());
-        }
-    }
-
     private LoopHistogram(long[] bounds) {
         this.bounds = bounds;
         this.counts = new long[bounds.length + 1];
     }
 
-    private void add(int bucket, long value) {
+    /** An empty one with the bounds that suit the metric. */
+    static LoopHistogram of(String metric) {
+        return new LoopHistogram(isOfDurations(metric) ? DURATIONS : POWERS_OF_TWO);
+    }
+
+    /** Durations are recorded in nanoseconds, also those whose name ends in seconds. */
+    static boolean isOfDurations(String metric) {
+        return metric.endsWith("_nanos") || metric.endsWith("_seconds");
+    }
+
+    @Override
+    public void record(long value) {
+        int bucket = 0;
+        while (bucket < bounds.length && value > bounds[bucket]) {
+            bucket++;
+        }
         counts[bucket]++;
         sum += value;
     }

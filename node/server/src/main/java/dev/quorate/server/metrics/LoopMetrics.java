@@ -50,7 +50,7 @@ public final class LoopMetrics implements Metrics {
 
     @Override
     public synchronized Histogram histogram(String name, String help) {
-        Named<?> named = byName.computeIfAbsent(name, n -> new Named<>(n, help, new LoopHistogram.Pair()));
+        Named<?> named = byName.computeIfAbsent(name, n -> new Named<>(n, help, LoopHistogram.of(n)));
         Check.state(named.metric() instanceof Histogram, "metric %s is not a histogram", name);
         return (Histogram) named.metric();
     }
@@ -78,7 +78,7 @@ public final class LoopMetrics implements Metrics {
 
         record Labelled(String name, String help, String label, Map<String, Double> values) implements Value {}
 
-        record Distributed(String name, String help, LoopHistogram.Pair values) implements Value {}
+        record Distributed(String name, String help, LoopHistogram values) implements Value {}
     }
 
     /** Everything at this moment. Call on the loop; what it answers changes no more and may go to any thread. */
@@ -92,7 +92,7 @@ public final class LoopMetrics implements Metrics {
                         named.name().endsWith("_total")
                                 ? new Value.Counted(named.name(), named.help(), gauge.getAsLong())
                                 : new Value.Gauged(named.name(), named.help(), gauge.getAsLong()));
-            } else if (named.metric() instanceof LoopHistogram.Pair histogram) {
+            } else if (named.metric() instanceof LoopHistogram histogram) {
                 values.add(new Value.Distributed(named.name(), named.help(), histogram.copy()));
             } else if (named.metric() instanceof ByLabel series) {
                 values.add(new Value.Labelled(
@@ -108,9 +108,9 @@ public final class LoopMetrics implements Metrics {
     /** A copy of a histogram of durations; empty if it is not registered. Call on the loop. */
     synchronized LoopHistogram durations(String name) {
         Named<?> named = byName.get(name);
-        return (named != null && named.metric() instanceof LoopHistogram.Pair pair ? pair : new LoopHistogram.Pair())
-                .byDurations()
-                .copy();
+        return named != null && named.metric() instanceof LoopHistogram histogram
+                ? histogram.copy()
+                : LoopHistogram.of(name);
     }
 
     /** The value of a counter or gauge, for tests and status. Zero if it is not registered. Call on the loop. */

@@ -104,7 +104,7 @@ public final class NodeMetrics {
         LoopHistogram total = byLoop.get(Loops.FIRST).durations(name);
         for (LoopReading reading : readings) {
             if (reading.values.get(name) instanceof Value.Distributed other) {
-                total = total.plus(other.values().byDurations(), 1);
+                total = total.plus(other.values(), 1);
             }
         }
         return total;
@@ -134,7 +134,7 @@ public final class NodeMetrics {
         if (one instanceof Value.Gauged first && other instanceof Value.Gauged second) {
             return new Value.Gauged(one.name(), one.help(), combined(one.name(), first.value(), second.value()));
         }
-        LoopHistogram.Pair sum = ((Value.Distributed) one).values().plus(((Value.Distributed) other).values());
+        LoopHistogram sum = ((Value.Distributed) one).values().plus(((Value.Distributed) other).values(), 1);
         return new Value.Distributed(one.name(), one.help(), sum);
     }
 

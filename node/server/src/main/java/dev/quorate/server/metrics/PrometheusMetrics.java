@@ -13,7 +13,7 @@ import java.util.function.IntFunction;
 
 /**
  * Names and units by the conventions of Prometheus: seconds, bytes and ratios, with the unit last and {@code _total} for counters. The
- * node counts in whole numbers, such as nanoseconds, so these metrics are converted. Their first names stay, marked as deprecated.
+ * node counts in whole numbers, such as nanoseconds, so these metrics are converted.
  */
 final class PrometheusMetrics {
     private static final String PREFIX = "quorate_";
@@ -24,17 +24,6 @@ final class PrometheusMetrics {
 
     private record Renamed(String name, double divisor) {}
 
-    private static final Map<String, Renamed> RENAMED = Map.of(
-            "admission_bytes_limit", new Renamed("admission_limit_bytes", 1),
-            "audit_lines_diverted", new Renamed("audit_diverted_lines_total", 1),
-            "compression_bytes_after_total", new Renamed("compression_output_bytes_total", 1),
-            "compression_bytes_before_total", new Renamed("compression_input_bytes_total", 1),
-            "hint_intake_halved", new Renamed("hint_intake_halvings_total", 1),
-            "load_share_served_percent", new Renamed("load_served_ratio", 100),
-            "log_lines_lost", new Renamed("log_lost_lines_total", 1),
-            "loop_lag_micros", new Renamed("loop_lag_average_seconds", 1e6));
-
-    /** These are published only in the conventional unit. */
     private static final Map<String, Renamed> CONVERTED = Map.of(
             "clock_disagreement_millis", new Renamed("clock_disagreement_seconds", 1e3),
             "clock_offset_millis", new Renamed("clock_offset_seconds", 1e3),
@@ -42,55 +31,35 @@ final class PrometheusMetrics {
             "delay_disk_micros", new Renamed("delay_disk_seconds", 1e6),
             "delay_network_micros", new Renamed("delay_network_seconds", 1e6),
             "delay_pauses_micros", new Renamed("delay_pauses_seconds", 1e6),
+            "load_share_served_percent", new Renamed("load_served_ratio", 100),
+            "loop_lag_micros", new Renamed("loop_lag_average_seconds", 1e6),
             "share_percent", new Renamed("share_ratio", 100));
 
     private PrometheusMetrics() {}
 
-    static List<MetricSnapshot> of(Value value) {
+    static MetricSnapshot of(Value value) {
         String name = value.name();
         if (value instanceof Value.Distributed distributed) {
-            return histograms(name, value.help(), distributed.values());
+            return LoopHistogram.isOfDurations(name)
+                    ? histogram(name.replace(NANOS, SECONDS), value.help(), distributed.values(), NANOS_PER_SECOND)
+                    : histogram(name, value.help(), distributed.values(), 1);
         }
         if (value instanceof Value.ByLoop byLoop) {
-            return List.of(numbers(name, value.help(), byLoop.values(), loop -> Labels.of("loop", "" + loop)));
+            return numbers(name, value.help(), byLoop.values(), loop -> Labels.of("loop", "" + loop));
         }
         if (value instanceof Value.Labelled labelled) {
             List<String> keys = List.copyOf(labelled.values().keySet());
             List<Double> values = List.copyOf(labelled.values().values());
-            return List.of(numbers(name, value.help(), values, i -> Labels.of(labelled.label(), keys.get(i))));
+            return numbers(name, value.help(), values, i -> Labels.of(labelled.label(), keys.get(i)));
         }
         long number = value instanceof Value.Counted counted ? counted.value() : ((Value.Gauged) value).value();
         if (name.endsWith(NANOS + COUNTER_SUFFIX) || name.endsWith(NANOS)) {
-            return List.of(number(name.replace(NANOS, SECONDS), value.help(), number / NANOS_PER_SECOND));
+            return number(name.replace(NANOS, SECONDS), value.help(), number / NANOS_PER_SECOND);
         }
         Renamed converted = CONVERTED.get(name);
-        if (converted != null) {
-            return List.of(number(converted.name, value.help(), number / converted.divisor));
-        }
-        Renamed renamed = RENAMED.get(name);
-        return renamed == null
-                ? List.of(number(name, value.help(), (double) number))
-                : List.of(
-                        number(renamed.name, value.help(), number / renamed.divisor),
-                        number(name, deprecatedFor(renamed.name), (double) number));
-    }
-
-    /** Durations are recorded in nanoseconds, also those whose only name ends in seconds. */
-    private static List<MetricSnapshot> histograms(String name, String help, LoopHistogram.Pair values) {
-        if (name.endsWith(SECONDS)) {
-            return List.of(histogram(name, help, values.byDurations(), NANOS_PER_SECOND));
-        }
-        if (!name.endsWith(NANOS)) {
-            return List.of(histogram(name, help, values.byPowers(), 1));
-        }
-        String inSeconds = name.replace(NANOS, SECONDS);
-        return List.of(
-                histogram(inSeconds, help, values.byDurations(), NANOS_PER_SECOND),
-                histogram(name, deprecatedFor(inSeconds), values.byPowers(), 1));
-    }
-
-    private static String deprecatedFor(String name) {
-        return "Deprecated: " + PREFIX + name;
+        return converted == null
+                ? number(name, value.help(), (double) number)
+                : number(converted.name, value.help(), number / converted.divisor);
     }
 
     private static MetricSnapshot number(String name, String help, double value) {

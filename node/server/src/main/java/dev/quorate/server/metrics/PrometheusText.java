@@ -126,7 +126,7 @@ public final class PrometheusText implements AutoCloseable {
 
     private MetricSnapshots snapshots() {
         MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
-        values.forEach(value -> PrometheusMetrics.of(value).forEach(snapshots::metricSnapshot));
+        values.forEach(value -> snapshots.metricSnapshot(PrometheusMetrics.of(value)));
         return snapshots.build();
     }
 

@@ -16,8 +16,8 @@ public final class ZstdCompression implements ValueCompression, AutoCloseable {
     private final Metrics.Counter bytesAfter;
 
     public ZstdCompression(Metrics metrics) {
-        this.bytesBefore = metrics.counter("compression_bytes_before_total", "Bytes of values before compression");
-        this.bytesAfter = metrics.counter("compression_bytes_after_total", "Bytes of values after compression");
+        this.bytesBefore = metrics.counter("compression_input_bytes_total", "Bytes of values before compression");
+        this.bytesAfter = metrics.counter("compression_output_bytes_total", "Bytes of values after compression");
     }
 
     /** An id is never used again and its dictionary never changes, so a codec stays valid until its bucket is dropped. */

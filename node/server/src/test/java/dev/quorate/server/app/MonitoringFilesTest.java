@@ -44,8 +44,7 @@ class MonitoringFilesTest extends SingleNodeFixture {
 
     @Test
     void thePageHasAllMetrics() throws Exception {
-        Map<String, String> units =
-                Map.of("_bytes", "bytes", "_nanos", "ns", "_micros", "µs", "_percent", "%", "_seconds", "s");
+        Map<String, String> units = Map.of("_bytes", "bytes", "_seconds", "s");
         SortedMap<String, List<String>> rows = new TreeMap<>();
         Pattern.compile("# HELP (quorate_\\w+) (.*)\n# TYPE \\w+ (\\w+)")
                 .matcher(scrape())
@@ -61,10 +60,10 @@ class MonitoringFilesTest extends SingleNodeFixture {
     }
 
     @Test
-    void everyMetricInOtherUnitsIsDeprecated() {
-        assertThat(found("# HELP quorate_\\w+_(?:nanos|micros|millis|percent)(?:_total)? (.*)", scrape()))
+    void everyMetricIsInBaseUnits() {
+        assertThat(found("# HELP (quorate_\\w+) ", scrape()))
                 .isNotEmpty()
-                .allMatch(help -> help.startsWith("Deprecated: quorate_"));
+                .noneMatch(name -> name.matches(".*_(nanos|micros|millis|percent)(_total)?"));
     }
 
     /** A chart reads only its own files, and Helm warns of a link at every command. */
@@ -93,7 +92,6 @@ class MonitoringFilesTest extends SingleNodeFixture {
         List<String> used =
                 found("(quorate_(?!controller_|autoscale_)\\w+)", Files.readString(ALERTS) + Dashboard.json());
         assertThat(used).hasSizeGreaterThan(40).isSubsetOf(found("(?m)^(quorate_\\w+)", scrape));
-        assertThat(used).doesNotContainAnyElementsOf(found("# HELP (\\w+) Deprecated", scrape));
     }
 
     @Test

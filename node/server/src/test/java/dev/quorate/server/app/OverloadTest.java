@@ -55,7 +55,7 @@ class OverloadTest {
             assertThat(stored.size()).isBetween(TAKEN_AT_ONCE, STORM - 1);
             awaitNodes()
                     .until(() -> nodes.metric(1, "quorate_admission_bytes") == 0
-                            && nodes.metric(1, "quorate_load_share_served_percent") == 100);
+                            && nodes.metric(1, "quorate_load_served_ratio") == 1);
             for (int number = 0; number < STORM; number++) {
                 String key = "storm" + number;
                 assertThat(nodes.kv(1).get(get(key)).getSiblingsCount())

@@ -98,7 +98,8 @@ class SingleNodeStatusTest extends SingleNodeFixture {
                 .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
                 .getText();
         assertThat(metrics)
-                .contains("quorate_client_write_nanos_bucket", "quorate_operations_in_flight", "jvm_memory_used_bytes");
+                .contains(
+                        "quorate_client_write_seconds_bucket", "quorate_operations_in_flight", "jvm_memory_used_bytes");
         assertThat(NodeServiceGrpc.newBlockingStub(admin)
                         .getConfig(GetConfigRequest.getDefaultInstance())
                         .getYaml())

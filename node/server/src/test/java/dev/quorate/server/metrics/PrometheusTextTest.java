@@ -36,7 +36,7 @@ class PrometheusTextTest {
         counter.add(41);
         counter.increment();
         metrics.gauge("queue_bytes", "Queue", () -> 7);
-        Metrics.Histogram histogram = metrics.histogram("get_nanos", "Time");
+        Metrics.Histogram histogram = metrics.histogram("group_batches", "Batches");
         histogram.record(1);
         histogram.record(3);
         histogram.record(4);
@@ -46,12 +46,12 @@ class PrometheusTextTest {
                     .contains("quorate_reads_total 42.0\n")
                     .contains("# HELP quorate_reads_total Reads\n")
                     .contains("quorate_queue_bytes 7.0\n")
-                    .contains("quorate_get_nanos_bucket{le=\"1.0\"} 1\n")
-                    .contains("quorate_get_nanos_bucket{le=\"2.0\"} 1\n")
-                    .contains("quorate_get_nanos_bucket{le=\"4.0\"} 3\n")
-                    .contains("quorate_get_nanos_bucket{le=\"8.0\"} 4\n")
-                    .contains("quorate_get_nanos_count 4\n")
-                    .contains("quorate_get_nanos_sum 13.0\n")
+                    .contains("quorate_group_batches_bucket{le=\"1.0\"} 1\n")
+                    .contains("quorate_group_batches_bucket{le=\"2.0\"} 1\n")
+                    .contains("quorate_group_batches_bucket{le=\"4.0\"} 3\n")
+                    .contains("quorate_group_batches_bucket{le=\"8.0\"} 4\n")
+                    .contains("quorate_group_batches_count 4\n")
+                    .contains("quorate_group_batches_sum 13.0\n")
                     .contains("jvm_gc_");
 
             metrics.counter("later_total", "Registered after the first scrape").increment();
@@ -61,13 +61,13 @@ class PrometheusTextTest {
     }
 
     @Test
-    void metricsComeInBaseUnitsAndKeepTheirFirstNames() throws Exception {
+    void metricsComeInBaseUnitsOnly() throws Exception {
         Metrics.Histogram histogram = metrics.histogram("get_nanos", "Time");
         histogram.record(100_000);
         histogram.record(100_001);
         histogram.record(20_000_000_000L);
         metrics.gauge("load_share_served_percent", "Served", () -> 25);
-        metrics.gauge("log_lines_lost", "Lost", () -> 3);
+        metrics.gauge("log_lost_lines_total", "Lost", () -> 3);
         metrics.counter("delay_nanos_total", "Delay").add(1_500_000_000);
         try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, new InlineLoop()), new InlineLoop())) {
             String page = page(text);
@@ -76,10 +76,9 @@ class PrometheusTextTest {
                     .contains("quorate_get_seconds_bucket{le=\"10.0\"} 2\n")
                     .contains("quorate_get_seconds_sum 20.000200001\n")
                     .contains("quorate_delay_seconds_total 1.5\n")
-                    .contains("# HELP quorate_get_nanos Deprecated: quorate_get_seconds\n")
-                    .contains("quorate_get_nanos_count 3\n")
-                    .contains("quorate_load_served_ratio 0.25\n", "quorate_load_share_served_percent 25.0\n")
-                    .contains("# TYPE quorate_log_lost_lines_total counter\n", "# TYPE quorate_log_lines_lost gauge\n");
+                    .contains("quorate_load_served_ratio 0.25\n")
+                    .contains("# TYPE quorate_log_lost_lines_total counter\n")
+                    .doesNotContain("quorate_get_nanos", "quorate_load_share_served_percent");
             assertThat(page.lines().filter(line -> line.startsWith("quorate_get_seconds_bucket")))
                     .hasSize(16 + 1);
         }
