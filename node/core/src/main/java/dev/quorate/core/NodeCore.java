@@ -118,12 +118,6 @@ public final class NodeCore {
         return done;
     }
 
-    /** What turns the entries of the shards in table META into those of one loop. Call when the node has recalled its state, and writes no more. */
-    public WriteBatch forOneLoop(List<Storage.Entry> entries) {
-        return ShardEntries.changes(
-                entries, List.of(ShardRange.ALL), whole().ring().state(), Shard::divide);
-    }
-
     /** Why this node can give no part to a snapshot now; null if it can. */
     public @Nullable String obstacleToSnapshot() {
         RingState ring = whole().ring().state();

@@ -12,8 +12,6 @@ import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
-import dev.quorate.core.storage.Storage;
-import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigText;
 import dev.quorate.server.config.LoopCount;
@@ -74,7 +72,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
@@ -252,7 +249,6 @@ public final class NodeProcess implements AutoCloseable {
             throw failed;
         }
         Deque<Runnable> undo = new ArrayDeque<>();
-        Function<List<Storage.Entry>, WriteBatch> forOneLoop = unknown -> new WriteBatch();
         try {
             undo.push(port::close);
             security.watchFiles();
@@ -299,7 +295,6 @@ public final class NodeProcess implements AutoCloseable {
             // Rebuilding a table reads all records, which takes as long as their size demands.
             Duration loadLimit = storage.lostTables().isEmpty() ? START_LIMIT : REBUILD_LIMIT;
             await("load its state", loadLimit, oldCopy ? core::recallOldCopy : core::recall);
-            forOneLoop = core::forOneLoop;
             if (oldCopy) {
                 recover.consume(onLoop(core.whole().ring()::table).width());
                 LOG.info(
@@ -349,7 +344,7 @@ public final class NodeProcess implements AutoCloseable {
             // A pending interrupt would end the waits below, and leave the storage open.
             boolean interrupted = Thread.interrupted();
             undo.forEach(Runnable::run);
-            storage.close(forOneLoop);
+            storage.close();
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -645,7 +640,7 @@ public final class NodeProcess implements AutoCloseable {
         // No record may leave after the stop note (rules.md G13).
         onEachLoop(index -> adapters.get(index).disconnect());
         onEachLoop(index -> core.shards().get(index).collector().stop());
-        storage.close(core::forOneLoop);
+        storage.close();
         monitoring.metricsText().close();
         onEachLoop(index -> adapters.get(index).close());
         loop.stop();

@@ -75,7 +75,7 @@ final class Flusher {
 
         record BetweenFlushes(Runnable work) implements Task {}
 
-        record CloseCleanly(long lastLsn, List<TableMutation> changes) implements Task {}
+        record CloseCleanly(long lastLsn) implements Task {}
     }
 
     /** Events of the flusher, on its own thread. */
@@ -151,9 +151,9 @@ final class Flusher {
         queue.add(new Task.BetweenFlushes(work));
     }
 
-    /** After every table: stores the changes, and that the checkpoint covers all that was ever appended. The stage completes on the flusher's thread. */
-    CompletionStage<Void> closeCleanly(long lastLsn, List<TableMutation> changes) {
-        queue.add(new Task.CloseCleanly(lastLsn, changes));
+    /** After every table: stores that the checkpoint covers all that was ever appended. The stage completes on the flusher's thread. */
+    CompletionStage<Void> closeCleanly(long lastLsn) {
+        queue.add(new Task.CloseCleanly(lastLsn));
         return closed;
     }
 
@@ -184,7 +184,7 @@ final class Flusher {
                 } else if (task instanceof Task.BetweenFlushes between) {
                     between.work().run();
                 } else if (task instanceof Task.CloseCleanly last) {
-                    untilThereIsRoom(() -> tables.commitClosedCleanly(last.changes(), last.lastLsn()));
+                    untilThereIsRoom(() -> tables.commitClosedCleanly(last.lastLsn()));
                     closed.complete(null);
                     return;
                 } else {

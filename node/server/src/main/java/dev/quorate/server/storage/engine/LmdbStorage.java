@@ -492,27 +492,18 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                 shared.space.warnings());
     }
 
-    /** As {@link #close(Function)}, but what several loops have stored stays divided among them. */
-    public void close() throws IOException, InterruptedException {
-        close(entries -> new WriteBatch());
-    }
-
     /**
      * Flushes everything, so that LMDB alone is complete, and releases the directory. Not on a loop; all must still run. Pending commits
      * complete, later ones fail. If the flush does not end in time, the log keeps what LMDB lacks.
-     *
-     * @param forOneLoop runs on this loop if several have written: turns the entries of {@link Table#META} into those of one loop, so that earlier
-     *     releases can open the data
      */
-    public void close(Function<List<Entry>, WriteBatch> forOneLoop) throws IOException, InterruptedException {
+    public void close() throws IOException, InterruptedException {
         if (!stopped.compareAndSet(false, true)) {
             return;
         }
         long deadlineNanos = System.nanoTime() + config.closeTimeout().toNanos();
         CompletableFuture<Void> flushed = onAllLoops(LmdbStorage::end)
                 .thenComposeAsync(synced -> checkpoints.storeAll(this), loop)
-                .thenComposeAsync(stored -> lastChanges(forOneLoop), loop)
-                .thenCompose(changes -> shared.flusher.closeCleanly(log.appendedLsn(), changes));
+                .thenComposeAsync(stored -> shared.flusher.closeCleanly(log.appendedLsn()), loop);
         try {
             flushed.get(config.closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException incomplete) {
@@ -528,15 +519,6 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     private CompletionStage<?> end() {
         ended = new StorageFailedException("the storage is closed", new IllegalStateException("closed"));
         return appender.barrier();
-    }
-
-    private CompletionStage<List<TableMutation>> lastChanges(Function<List<Entry>, WriteBatch> forOneLoop) {
-        if (!shared.tables.hasSeveralLoops()) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        return reads.scanNow(TableScan.ascending(
-                        Table.META, KeyRange.ALL, new ScanBudget(Integer.MAX_VALUE, Integer.MAX_VALUE)))
-                .thenApply(all -> forOneLoop.apply(all.entries()).changes());
     }
 
     private CompletableFuture<Void> onAllLoops(Function<LmdbStorage, CompletionStage<?>> work) {

@@ -362,8 +362,8 @@ public final class LmdbTables {
     }
 
     /** The last transaction: the log holds nothing that these tables do not. */
-    public void commitClosedCleanly(List<TableMutation> changes, long checkpoint) throws IOException {
-        commit(changes, checkpoint, true, txn -> {});
+    public void commitClosedCleanly(long checkpoint) throws IOException {
+        commit(List.of(), checkpoint, true, txn -> {});
     }
 
     private synchronized void commit(

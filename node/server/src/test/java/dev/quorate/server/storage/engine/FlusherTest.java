@@ -40,7 +40,7 @@ class FlusherTest {
         tables.commitRuns(List.of(), List.of(), List.of(), 5L);
         assertThat(tables.checkpoint()).isEqualTo(5);
         assertThat(tables.closedCleanly()).isFalse();
-        tables.commitClosedCleanly(List.of(), 6);
+        tables.commitClosedCleanly(6);
         assertThat(tables.closedCleanly()).isTrue();
         tables.recordStart(2);
         assertThat(tables.closedCleanly()).isFalse();

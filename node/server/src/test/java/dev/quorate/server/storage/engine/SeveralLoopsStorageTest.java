@@ -131,7 +131,7 @@ class SeveralLoopsStorageTest {
     }
 
     @Test
-    void theMarkOfSeveralLoopsStaysUntilAnOrderlyStopHasMergedTheirEntries() throws Exception {
+    void theMarkOfSeveralLoopsStaysUntilAnOrderlyStopFindsTheirEntriesMerged() throws Exception {
         Bytes ofLoop = ShardEntries.OF_LOOPS.key(7);
         List<LmdbStorage> storages = open(2);
         TestLoop second = loops.get(1);
@@ -145,9 +145,10 @@ class SeveralLoopsStorageTest {
 
         LmdbStorage unmerged = open(1).get(0);
         assertThat(unmerged.hadSeveralLoops()).isTrue();
-        unmerged.close(entries -> WriteBatch.put(
-                        Table.META, Bytes.utf8("merged"), entries.get(0).value())
-                .andDelete(Table.META, ofLoop));
+        TestLoop first = loops.get(0);
+        first.await(first.<CompletionStage<?>>call(() -> unmerged.commit(
+                WriteBatch.put(Table.META, Bytes.utf8("merged"), ofLoop).andDelete(Table.META, ofLoop))));
+        unmerged.close();
 
         List<LmdbStorage> merged = open(1);
         assertThat(merged.get(0).hadSeveralLoops()).isFalse();
