@@ -7,7 +7,6 @@ import dev.quorate.core.membership.Membership;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Work;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.scaling.ScalingDecision;
@@ -33,7 +32,7 @@ public final class Autoscaling {
     private final long beganNanos;
     private final OwnCondition condition;
     private final HintTrend hintTrend = new HintTrend();
-    // Null until the node serves at level 5.
+    // Null until the node serves.
     private @Nullable WorkHistory history;
 
     private record ShardSample(WorkSample work, OwnCondition.ShardCondition condition, List<HintStatus> hints) {
@@ -67,7 +66,7 @@ public final class Autoscaling {
 
     void start() {
         // The first sample is dropped: it has all work since the start, which may be long ago.
-        node.ring().once(Feature.SCALING, () -> shards.ask(Shard::sampleWork, dropped -> begin()));
+        shards.ask(Shard::sampleWork, dropped -> begin());
     }
 
     private void begin() {
@@ -137,7 +136,7 @@ public final class Autoscaling {
     private void announce(WorkHistory history) {
         Work work = history.work(node.ring().state().scaling());
         if (work != null) {
-            membership.announce(node.ring().state().allows(Feature.VACANCIES) ? condition.addTo(work) : work);
+            membership.announce(condition.addTo(work));
         }
     }
 

@@ -43,7 +43,7 @@ final class CatchUpPoll {
         this.cleanStops = cleanStops;
     }
 
-    /** {@code then} is called once, within two seconds. An earlier release answers as to a ping, and so gives no report. */
+    /** {@code then} is called once, within two seconds. */
     void ask(List<NodeId> members, CatchUp request, Consumer<SortedMap<NodeId, CatchUpReport>> then) {
         node.askAll(members, own, request, TIMEOUT, replies -> {
             SortedMap<NodeId, CatchUpReport> reports = new TreeMap<>();

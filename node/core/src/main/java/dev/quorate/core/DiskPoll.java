@@ -5,8 +5,6 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.peer.Work;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.DiskReports;
@@ -18,9 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /** Asks the members about their disks before one is given up, and answers that question for this node. Confined to the first event loop. */
 final class DiskPoll {
@@ -30,34 +26,24 @@ final class DiskPoll {
     private final Shards shards;
     private final OwnNode own;
     private final Predicate<NodeId> isDown;
-    private final Function<NodeId, Work.NodeCondition> announced;
 
-    DiskPoll(
-            NodeContext node,
-            Shards shards,
-            OwnNode own,
-            Predicate<NodeId> isDown,
-            Function<NodeId, Work.NodeCondition> announced) {
+    DiskPoll(NodeContext node, Shards shards, OwnNode own, Predicate<NodeId> isDown) {
         this.node = node;
         this.shards = shards;
         this.own = own;
         this.isDown = isDown;
-        this.announced = announced;
     }
 
-    /** The reports before any member has answered. Below level 9 none is asked, since no command could confirm a loss and so end the wait. */
+    /** The reports before any member has answered. */
     DiskReports unanswered() {
-        RingState ring = node.ring().state();
-        return ring.allows(Feature.VACANCIES)
-                ? new DiskReports(ring, Collections.emptySortedMap())
-                : DiskReports.NOT_ASKED;
+        return new DiskReports(node.ring().state(), Collections.emptySortedMap());
     }
 
     /** {@code then} is called once, within two seconds. */
     void ask(Consumer<DiskReports> then) {
         RingState ring = node.ring().state();
         List<NodeId> asked = ring.withDisks().stream().filter(isDown.negate()).toList();
-        if (asked.isEmpty() || !ring.allows(Feature.VACANCIES)) {
+        if (asked.isEmpty()) {
             then.accept(unanswered());
             return;
         }
@@ -67,23 +53,10 @@ final class DiskPoll {
                 if (reply instanceof PeerReply.DiskReport report) {
                     // A member with an earlier ring does not know all slots that it has to restore.
                     answers.put(member, withRestored(report, member, ring));
-                } else if (reply instanceof PeerReply.Pong) {
-                    PeerReply.DiskReport assumed =
-                            assumedFrom(announced.apply(member), ring.table().log2Slots());
-                    answers.put(member, withRestored(assumed, member, ring));
                 }
             });
             then.accept(new DiskReports(ring, answers));
         });
-    }
-
-    /** Release 1.2.0 answers only that it runs. Its gossip says whether it may lack writes, but not in which slots. */
-    static PeerReply.DiskReport assumedFrom(Work.NodeCondition condition, int log2Slots) {
-        boolean hasAll = condition == Work.NodeCondition.SOUND || condition == Work.NodeCondition.FILLING;
-        return new PeerReply.DiskReport(
-                log2Slots,
-                hasAll ? List.of() : IntStream.range(0, 1 << log2Slots).boxed().toList(),
-                false);
     }
 
     private static PeerReply.DiskReport withRestored(PeerReply.DiskReport report, NodeId member, RingState ring) {

@@ -24,7 +24,7 @@ import java.util.List;
  *     it received when it joined
  * @param hashSeed 16 bytes, the same on every node
  * @param ringPatience how long a starting node asks the voters whether the ring has changed; zero to ask none
- * @param buckets of the configuration; from level 3 on, only their dictionaries count
+ * @param buckets of the configuration; once the ring has buckets, only their dictionaries count
  * @param clusterKey authenticates context tokens, the same on every node
  */
 public record NodeConfig(

@@ -2,13 +2,9 @@ package dev.quorate.core;
 
 import dev.quorate.core.membership.Electorate;
 import dev.quorate.core.node.Loops;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.snapshot.PartState;
-import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
-import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -121,10 +117,6 @@ public final class NodeCore {
     /** Why this node can give no part to a snapshot now; null if it can. */
     public @Nullable String obstacleToSnapshot() {
         RingState ring = whole().ring().state();
-        if (!ring.allows(Feature.RUNS)) {
-            return "snapshots need level " + Feature.RUNS.level() + ", and this cluster has level " + ring.level()
-                    + "; run 'kvctl cluster upgrade'";
-        }
         if (state() != NodeState.READY) {
             return "it is " + state();
         }

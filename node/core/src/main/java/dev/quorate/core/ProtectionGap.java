@@ -5,7 +5,6 @@ import dev.quorate.core.link.SkippedBucket;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -79,9 +78,7 @@ public record ProtectionGap(String text, String next) {
 
     /** A restore turns the replacement off (rules.md B8). The ring shows only that it has begun a generation, as a recovery does too. */
     public static List<ProtectionGap> reminders(RingState ring) {
-        return ring.version().generation() > 0
-                        && ring.allows(Feature.VACANCIES)
-                        && !ring.scaling().replaces()
+        return ring.version().generation() > 0 && !ring.scaling().replaces()
                 ? List.of(new ProtectionGap(
                         "This cluster was restored or recovered, and replaces no dead node, because replace-after is 0.",
                         "kvctl autoscale set --replace-after 2h"))
@@ -121,8 +118,7 @@ public record ProtectionGap(String text, String next) {
             boolean longAway = view.verdict() != MemberView.Verdict.ALIVE
                     && (age == null ? view.isDown() : 2 * age.toSeconds() >= retentionSeconds);
             if (longAway && ring.withDisks().contains(view.node())) {
-                boolean hasNoSuccessor = ring.allows(Feature.VACANCIES)
-                        && ring.withDisks().size() <= ring.table().width();
+                boolean hasNoSuccessor = ring.withDisks().size() <= ring.table().width();
                 gaps.add(new ProtectionGap(
                         view.node() + " has been away for " + (age == null ? "an unknown time" : words(age.toSeconds()))
                                 + ". All cursors of the change feed of " + shortest.name() + " expire after "

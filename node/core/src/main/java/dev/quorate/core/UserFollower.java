@@ -4,7 +4,6 @@ import dev.quorate.core.link.Links;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.ring.ClusterLink;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Rejection;
@@ -57,9 +56,7 @@ public final class UserFollower {
         }
         String because = link == null
                 ? "there is no link of this name"
-                : "the users of " + linkName
-                        + " are known only while it is reachable, has a link to this cluster, and has level "
-                        + Feature.LINK_CATALOGS.level();
+                : "the users of " + linkName + " are known only while it is reachable, and has a link to this cluster";
         done.accept(new ChangeOutcome.Rejected(
                 Rejection.of(Rejection.Reason.USER_REFUSED).with("because", because + "; see 'kvctl link status'")));
     }

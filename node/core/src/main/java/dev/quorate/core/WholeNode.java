@@ -109,7 +109,7 @@ public final class WholeNode implements NodeServices {
         topology.onOldCopy(floor -> withdraw());
         topology.watchDisks(membership::diskHangs);
         OwnNode own = (from, request, timeout, answer) -> onPeerRequest(from, request, answer);
-        this.diskPoll = new DiskPoll(node, shards, own, this::isDown, membership::conditionOf);
+        this.diskPoll = new DiskPoll(node, shards, own, this::isDown);
         this.cleanStops = new CleanStops(node, shards, own, membership);
         this.catchUpPoll = new CatchUpPoll(node, shards, own, membership, cleanStops, topology::abstains);
         this.replacements = topology.replacements(new Gossiped());

@@ -460,7 +460,7 @@ final class Exchange {
 
     /** Whether this node may well have the later versions. One that recovers or grows fetches what its peer has in any case. */
     boolean mayKeepBack() {
-        return side.sendsPages() && (copy == null ? !order.isRecovering() : copy.moveAttempt() != null);
+        return copy == null ? !order.isRecovering() : copy.moveAttempt() != null;
     }
 
     void pauseAfterPage(int keys, long bytes, Strain ofBoth, Runnable then) {

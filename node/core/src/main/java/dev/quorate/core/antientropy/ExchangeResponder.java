@@ -11,7 +11,6 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
-import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.LeafSums;
@@ -156,10 +155,7 @@ final class ExchangeResponder {
         }
         side.turns().renew(ownership.slot(range.first()), from, node.self());
         long beganNanos = node.clock().nanos();
-        // Release 1.1.0 never shortens its pages. It would read and list the rest of each one again and again.
-        Storage.ScanBudget budget = request.held().size() > BackgroundThrottle.SHORT_PAGE_KEYS
-                ? ExchangeSide.PAGE
-                : side.page(request.shortPage());
+        Storage.ScanBudget budget = side.page(request.shortPage());
         Watched.whenComplete(node.storage().scan(Table.DATA, range.keys(), budget), node.loop(), (page, failure) -> {
             int slot = ownership.slot(range.first());
             // A new owner would take the lost keys for absent (rules.md H2).
@@ -168,8 +164,7 @@ final class ExchangeResponder {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
             } else if (page.entries().isEmpty()
                     && page.resumeAfter() == null
-                    && !request.held().isEmpty()
-                    && side.sendsPages()) {
+                    && !request.held().isEmpty()) {
                 lookAhead(request, beganNanos, answer);
             } else {
                 afterBarrier(answer, compare(from, request, range, page, beganNanos));

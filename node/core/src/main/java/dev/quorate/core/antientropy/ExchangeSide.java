@@ -2,7 +2,6 @@ package dev.quorate.core.antientropy;
 
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.Storage;
@@ -32,10 +31,5 @@ record ExchangeSide(
 
     Storage.ScanBudget page(boolean peerHasClients) {
         return peerHasClients || throttle.wantsShortPages() ? SHORT_PAGE : PAGE;
-    }
-
-    /** Whether every member takes a {@link PeerRequest.StoreRecords}. */
-    boolean sendsPages() {
-        return local.node().ring().state().allows(Feature.RECORD_PAGES);
     }
 }

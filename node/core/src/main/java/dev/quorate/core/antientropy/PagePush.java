@@ -61,26 +61,24 @@ final class PagePush {
     /** A record that is larger than a page goes alone, so that its refusal as too large concerns no other. */
     private void send(List<KeyedObject> records) {
         outstanding++;
-        boolean inPages = exchange.side.sendsPages();
         int from = 0;
         long pageBytes = 0;
         for (int next = 0; next < records.size(); next++) {
             int length = records.get(next).object().encoded().length();
-            if (next > from && (!inPages || pageBytes + length > ExchangeSide.PAGE.maxBytes())) {
-                call(records.subList(from, next), inPages);
+            if (next > from && pageBytes + length > ExchangeSide.PAGE.maxBytes()) {
+                call(records.subList(from, next));
                 from = next;
                 pageBytes = 0;
             }
             pageBytes += length;
         }
         if (from < records.size()) {
-            call(records.subList(from, records.size()), inPages);
+            call(records.subList(from, records.size()));
         }
         settle();
     }
 
-    /** @param asPage false for one record, in the request that the previous release knows */
-    private void call(List<KeyedObject> records, boolean asPage) {
+    private void call(List<KeyedObject> records) {
         MoveAttempt attempt = exchange.copy == null ? null : exchange.copy.moveAttempt();
         PeerRequest.StoreRecords page = new PeerRequest.StoreRecords(place, records, attempt, asOf, compare);
         outstanding++;
@@ -88,7 +86,7 @@ final class PagePush {
                 .peers()
                 .call(
                         exchange.peer(),
-                        asPage ? page : page.single(records.get(0)),
+                        page,
                         exchange.side.config().callTimeout(),
                         reply -> answered(records, reply),
                         failure -> {

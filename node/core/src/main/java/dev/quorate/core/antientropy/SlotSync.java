@@ -125,7 +125,7 @@ final class SlotSync {
 
     /** Whether the next page, which ends with that hash, needs no comparison. What the peer has stored meanwhile came after the exchange began. */
     boolean isEmptyAtPeer(KeyHash last) {
-        return emptyAtPeerTo != null && last.compareTo(emptyAtPeerTo) <= 0 && exchange.side.sendsPages();
+        return emptyAtPeerTo != null && last.compareTo(emptyAtPeerTo) <= 0;
     }
 
     /**

@@ -9,7 +9,6 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.version.CausalContext;
@@ -176,7 +175,7 @@ final class Transitions {
     private long expiryOf(WriteCommand command, long nowMillis) {
         if (command.expirySeconds() != 0) {
             long fixed = ExpiryTimes.millisOf(command.expirySeconds(), command.earlyMillis());
-            return Math.min(storable(fixed), expiryAfter(1000L * Bucket.MAX_LIFE_SECONDS, nowMillis));
+            return Math.min(ExpiryTimes.storable(fixed), expiryAfter(1000L * Bucket.MAX_LIFE_SECONDS, nowMillis));
         }
         return command.expireAfterSeconds() == 0
                 ? ExpiryTimes.NEVER
@@ -185,14 +184,7 @@ final class Transitions {
 
     /** The clock drops the part of the millisecond that has passed, so the life counts from the next one, and no value expires early. */
     private long expiryAfter(long lifeMillis, long nowMillis) {
-        return storable(nowMillis + 1 + lifeMillis);
-    }
-
-    /** Rounded up to a whole second while an owner may run a release that cannot read milliseconds. */
-    private long storable(long expiryMillis) {
-        boolean exact = local.node().ring().state().allows(Feature.EXACT_EXPIRY);
-        return ExpiryTimes.millisOf(
-                ExpiryTimes.secondsOf(expiryMillis), exact ? ExpiryTimes.earlyMillisOf(expiryMillis) : 0);
+        return ExpiryTimes.storable(nowMillis + 1 + lifeMillis);
     }
 
     private Result<RegisterState> written(

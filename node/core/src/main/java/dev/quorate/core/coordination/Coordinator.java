@@ -597,10 +597,7 @@ public final class Coordinator {
             return;
         }
         boolean ofKey = take.step() instanceof TransactionStep.Lock || take.step() instanceof TransactionStep.Resolve;
-        if (!node.ring().state().allows(Feature.TRANSACTIONS)) {
-            // The sender has the later ring, which gossip will bring.
-            answer.accept(PeerReply.Refused.NOT_READY);
-        } else if (!registers.serves(take.key()) || ofKey == local.keyspace().isTransactionRecord(take.key())) {
+        if (!registers.serves(take.key()) || ofKey == local.keyspace().isTransactionRecord(take.key())) {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
         } else {
             registers.stepHere(

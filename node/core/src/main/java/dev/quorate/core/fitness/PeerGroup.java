@@ -95,7 +95,7 @@ final class PeerGroup {
 
     /**
      * Returns the delay that a majority stays within, if each of them is that fast; otherwise -1. A silent peer counts with its last delay, since this
-     * node may be the one that is cut off, and as fast once that is outdated. A dead peer, or one of an earlier release, has none.
+     * node may be the one that is cut off, and as fast once that is outdated. A dead peer has none.
      */
     long majorityDelayNanos(LongPredicate fast) {
         List<Long> delays = new ArrayList<>(members.size());

@@ -11,7 +11,6 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.storage.ShardEntries;
@@ -23,7 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Starts one {@link CollectionRun} after the other for a shard's keys, and answers the runs of other nodes. Below level 3 nothing runs here. Confined to the event loop. */
+/** Starts one {@link CollectionRun} after the other for a shard's keys, and answers the runs of other nodes. Confined to the event loop. */
 public final class Collector {
     /** After a run that a linked cluster held up, which this node cannot foresee, the links are not asked for so many intervals. */
     private static final int INTERVALS_WITHOUT_LINKS = 6;
@@ -133,10 +132,8 @@ public final class Collector {
     }
 
     public void start() {
-        node.ring().once(Feature.COLLECTING, () -> {
-            context.absences().watch();
-            scanLater();
-        });
+        context.absences().watch();
+        scanLater();
     }
 
     /** Answers a leader, or a node that asks for one in a linked cluster. */

@@ -9,7 +9,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,9 +64,7 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
             Consumer<NodeId> onSilence,
             Consumer<PeerReply> answer) {
         RingState ring = local.node().ring().state();
-        if (!ring.allows(Feature.COLLECTING)) {
-            answer.accept(PeerReply.Refused.NOT_READY);
-        } else if (step instanceof PeerRequest.Vouch probe) {
+        if (step instanceof PeerRequest.Vouch probe) {
             askAll(
                     ring,
                     outsiders,

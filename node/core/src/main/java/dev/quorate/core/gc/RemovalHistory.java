@@ -5,7 +5,6 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LastRemovals;
@@ -92,7 +91,7 @@ final class RemovalHistory {
     void leaveNote() {
         // An erasure under way is logged only at its end.
         boolean complete = local.erasures().spans().isEmpty();
-        if (node.ring().state().allows(Feature.SCALABLE_COLLECTION) && complete && isWritable()) {
+        if (complete && isWritable()) {
             StopNote note = new StopNote(now().boot(), log.lastRemovals());
             node.commitWithoutWaiting(WriteBatch.put(Table.META, KEY, note.encodeFor(local.range())));
             // A purge or a delivery of hints may still be under way, and the note would hide it (rules.md G13).

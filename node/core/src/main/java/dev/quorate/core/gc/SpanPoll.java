@@ -6,7 +6,6 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.DeadlineWheel;
 import java.time.Duration;
@@ -53,7 +52,7 @@ final class SpanPoll {
     }
 
     /**
-     * Asks the members that do not own the spans, since owners nearly always hold something. Below the level of such answers it asks nobody.
+     * Asks the members that do not own the spans, since owners nearly always hold something.
      *
      * @param since the moments of the members' first votes, if a leader in a linked cluster wants them confirmed
      */
@@ -61,7 +60,7 @@ final class SpanPoll {
             MemberPoll members, Collection<Span> spans, List<Testimony.Moment> since, Outsiders result) {
         SpanPoll poll = new SpanPoll(members, result, 0);
         RingState ring = poll.node.ring().state();
-        List<NodeId> polled = ring.allows(Feature.SCALABLE_COLLECTION) ? ring.withDisks() : List.of();
+        List<NodeId> polled = ring.withDisks();
         Map<NodeId, Testimony.Moment> moments = new TreeMap<>();
         since.forEach(moment -> moments.put(moment.node(), moment));
         for (Span span : spans) {

@@ -3,7 +3,6 @@ package dev.quorate.core.link;
 import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.Feature;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -20,18 +19,13 @@ final class BucketIds {
      * Returns the id that a linked cluster has for such a bucket, or else one that follows from the digest.
      *
      * @param linked the last greetings of the linked clusters that have sent one
-     * @param level of this cluster
      */
-    static int choose(long digest, BucketCatalog own, List<ClusterGreeting> linked, int level) {
+    static int choose(long digest, BucketCatalog own, List<ClusterGreeting> linked) {
         for (ClusterGreeting theirs : linked) {
             OptionalInt id = theirs.idOf(digest);
             if (id.isPresent() && id.getAsInt() > 0 && isFree(id.getAsInt(), digest, own, linked)) {
                 return id.getAsInt();
             }
-        }
-        if (level < Feature.LINK_CATALOGS.level()) {
-            // A linked cluster may run an earlier release, which counts up.
-            return own.nextId();
         }
         int offset = Math.floorMod(digest, COUNT);
         while (!isFree(FIRST + offset, digest, own, linked)) {

@@ -45,10 +45,8 @@ public final class LinkReceiver {
     /** Returns false if the request is not from a link; then {@code answer} is not called. */
     public boolean onPeerRequest(PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.Replicate replicate && replicate.cause() == PeerRequest.Cause.LINK) {
-            // A cluster whose release names no ring is below level 3, and so holds every collection up.
-            long asOf = replicate.asOf() == 0 ? node.asOf() : replicate.asOf();
             // The object keeps its own dots, so it supersedes here exactly what it does there (rules.md L6).
-            store(replicate.key(), replicate.object(), asOf, timeout, answer);
+            store(replicate.key(), replicate.object(), replicate.asOf(), timeout, answer);
         } else if (request instanceof PeerRequest.SyncRange range && range.hashesOnly()) {
             compare(range, answer);
         } else {

@@ -201,11 +201,10 @@ public final class Links {
                 catalog,
                 links.values().stream()
                         .flatMap(link -> Stream.ofNullable(link.remote.lastGreeting()))
-                        .toList(),
-                context.local().node().ring().state().level());
+                        .toList());
     }
 
-    /** Null while that cluster is unreachable, has no link to this one, or has too low a level. */
+    /** Null while that cluster is unreachable, or has no link to this one. */
     public @Nullable ClusterCatalog catalogOf(int cluster) {
         OutgoingLink link = links.get(cluster);
         return link == null ? null : link.remote.catalog();

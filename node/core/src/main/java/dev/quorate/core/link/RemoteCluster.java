@@ -94,7 +94,7 @@ final class RemoteCluster {
         return transport.contact(link.number()) instanceof Contact.Greeted greeted ? greeted.greeting() : lastGreeting;
     }
 
-    /** Null while the link is down, or the level of that cluster is too low. */
+    /** Null while the link is down, or that cluster has no link to this one. */
     @Nullable
     ClusterCatalog catalog() {
         return transport.contact(link.number()) instanceof Contact.Greeted greeted
@@ -200,7 +200,7 @@ final class RemoteCluster {
         return roundTrip;
     }
 
-    /** For a record that is read now. Never 0, which stands for a release that does not say. */
+    /** For a record that is read now. Never 0, which the previous release takes for its own ring ({@link Feature#OFFERS}). */
     long asOf() {
         return needsProof() ? Math.max(1, proof.asOf()) : theirRing();
     }
@@ -231,15 +231,10 @@ final class RemoteCluster {
             return List.of();
         }
         Keyspace keyspace = context.local().keyspace();
-        boolean canBeLocal = node.ring().state().allows(Feature.LINK_CATALOGS);
         return keyspace.buckets().stream()
                 .filter(bucket -> !carries(bucket, greeted.greeting()))
                 .map(bucket -> SkippedBucket.explain(
-                        bucket,
-                        keyspace.digests().getOrDefault(bucket.id(), 0L),
-                        link.name(),
-                        greeted.greeting(),
-                        canBeLocal))
+                        bucket, keyspace.digests().getOrDefault(bucket.id(), 0L), link.name(), greeted.greeting()))
                 .toList();
     }
 

@@ -18,12 +18,8 @@ public record SkippedBucket(String name, String reason, String cure) {
         return !cure.isEmpty();
     }
 
-    /**
-     * Says why the bucket is not carried to the cluster {@code link}.
-     *
-     * @param canBeLocal whether this cluster's level lets an operator mark a bucket as local. If not, one that the other cluster lacks may be meant so
-     */
-    static SkippedBucket explain(Bucket own, long digest, String link, ClusterGreeting theirs, boolean canBeLocal) {
+    /** Says why the bucket is not carried to the cluster {@code link}. Its greeting has no catalog unless this node has proven its own cluster. */
+    static SkippedBucket explain(Bucket own, long digest, String link, ClusterGreeting theirs) {
         String name = own.name();
         if (own.local()) {
             return new SkippedBucket(name, "it is local", "");
@@ -47,7 +43,7 @@ public record SkippedBucket(String name, String reason, String cure) {
                             reason,
                             replace(own, catalog == null ? "in the cluster that has had it longer" : "in " + link));
         }
-        if (catalog == null || !canBeLocal) {
+        if (catalog == null) {
             String difference = theirs.bucketDigests().containsKey(own.id())
                     ? " has another name, separator, dictionary or maximum TTL for bucket id "
                     : " has no bucket with id ";

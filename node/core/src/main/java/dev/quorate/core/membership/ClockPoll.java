@@ -32,8 +32,7 @@ final class ClockPoll {
     private final long machineOrigin;
     private final boolean votesItself;
     private final List<OriginRange> walls = new ArrayList<>();
-    private int electorate;
-    private boolean hasAbstention;
+    private final int electorate;
     private @Nullable OriginRange ofPeer;
     // How far this node's wall clock is ahead of the latest one of a peer, beyond what two usable clocks may differ.
     private long leadMillis = ClusterClock.ANY_DOUBT;
@@ -60,13 +59,6 @@ final class ClockPoll {
         }
     }
 
-    /** A peer runs a release that does not tell its time, so the majority is one of the others. */
-    void abstained() {
-        electorate--;
-        hasAbstention = true;
-        leadMillis = 0;
-    }
-
     /** Whether a majority has answered and agrees, so that no further answer can change much. */
     boolean isDecisive() {
         OriginRange range = majorityRange();
@@ -81,9 +73,7 @@ final class ClockPoll {
     /** @param overdue whether a node that does not know the time has waited long enough */
     TimeSetting conclude(TimeSetting before, boolean overdue) {
         if (electorate == (votesItself ? 1 : 0)) {
-            // Peers that abstain may be upgraded before the next poll, so a jump waits for that.
-            long slackMillis = hasAbstention ? TOLERANCE_MILLIS : ClusterClock.ANY_SLACK;
-            return new TimeSetting(Trust.AGREED, machineOrigin, machineOrigin, slackMillis, 0);
+            return new TimeSetting(Trust.AGREED, machineOrigin, machineOrigin, ClusterClock.ANY_SLACK, 0);
         }
         OriginRange range = majorityRange();
         if (before.trust() == Trust.AGREED) {
@@ -101,7 +91,7 @@ final class ClockPoll {
         }
         // An unconfirmed time is not worth keeping: a step of the wall clock soon after a boot is usually its
         // correction.
-        boolean serves = overdue || hasAbstention || before.trust() == Trust.ASSUMED;
+        boolean serves = overdue || before.trust() == Trust.ASSUMED;
         return new TimeSetting(
                 serves ? Trust.ASSUMED : Trust.UNKNOWN, machineOrigin, machineOrigin, TOLERANCE_MILLIS, leadMillis);
     }

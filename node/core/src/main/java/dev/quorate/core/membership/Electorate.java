@@ -4,8 +4,8 @@ import dev.quorate.core.model.NodeId;
 import java.util.List;
 
 /**
- * Chooses the nodes whose wall clocks decide the time of a node. A node of this release asks all members, so that a minority of wrong clocks does no
- * harm (clocks.md Z1). A node of release 1.0.0 goes by its own clock, which the simulation reproduces with another electorate.
+ * Chooses the nodes whose wall clocks decide the time of a node. A real node asks all members, so that a minority of wrong clocks does no
+ * harm (clocks.md Z1). The simulation also lets nodes go by their own clocks, to show that the other protocols bear clocks that differ.
  */
 @FunctionalInterface
 public interface Electorate {

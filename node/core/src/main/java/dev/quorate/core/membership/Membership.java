@@ -110,7 +110,6 @@ public final class Membership implements PeerCalls.Verdicts {
         }
     }
 
-    /** Only from level 5 on: earlier releases cannot read it. */
     public void announce(Work work) {
         own.does(work);
     }
@@ -131,11 +130,6 @@ public final class Membership implements PeerCalls.Verdicts {
     public boolean diskHangs(NodeId member) {
         Work work = workOf(member);
         return work != null && work.diskHangs();
-    }
-
-    public Work.NodeCondition conditionOf(NodeId member) {
-        Work work = workOf(member);
-        return work == null ? Work.NodeCondition.UNKNOWN : work.condition();
     }
 
     private @Nullable Work workOf(NodeId member) {

@@ -176,13 +176,9 @@ public final class Timekeeper {
             }
             long answeredMillis = clock.monotonicMillis();
             // After a pause of this process, an answer may arrive before its overdue timeout.
-            if (reply instanceof PeerReply.Pong pong && answeredMillis - askedMillis <= TIMEOUT.toMillis()) {
-                ClockReading reading = pong.clocks();
-                if (reading == null) {
-                    answers.abstained();
-                } else {
-                    answers.answered(reading, askedMillis, answeredMillis);
-                }
+            ClockReading reading = reply instanceof PeerReply.Pong pong ? pong.clocks() : null;
+            if (reading != null && answeredMillis - askedMillis <= TIMEOUT.toMillis()) {
+                answers.answered(reading, askedMillis, answeredMillis);
             }
             awaited--;
             over = awaited == 0 || urgent && answers.isDecisive();

@@ -162,7 +162,7 @@ public record ClientWrite(
                 null);
     }
 
-    /** Without what needs level 3. */
+    /** Without {@code ifCurrent} and without an expiry. */
     public ClientWrite(
             String bucket,
             Bytes key,

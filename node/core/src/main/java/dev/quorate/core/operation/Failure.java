@@ -49,7 +49,7 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
         PRECONDITION_FAILED(true),
         QUORUM_INVALID(true),
         REQUEST_INVALID(true),
-        /** The request needs a higher level than the cluster has. */
+        /** The cluster cannot serve requests of this kind. */
         NOT_BUILT(true),
         WRONG_BUCKET_TYPE(true),
         /** The change feed no longer has all changes since the cursor. */

@@ -54,7 +54,7 @@ public record GetCommand(
      *
      * @param object null when no replica asked holds a record
      * @param partial whether the object is only what an answer can carry, and its context covers nothing else
-     * @param timeMillis the clock of the owner that decided a linearizable read, in Unix time; 0 for other reads, and from earlier releases
+     * @param timeMillis the clock of the owner that decided a linearizable read, in Unix time; 0 for other reads
      */
     public record GetAnswer(@Nullable VersionedObject object, Report report, boolean partial, long timeMillis) {
         public GetAnswer(@Nullable VersionedObject object, Report report, boolean partial) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param ring version of the ring that the member uses and has on disk, as {@code RingVersion.packed}
  * @param load 0 to 100: roughly how full its queues are
  * @param accusations at most {@link #MAX_ACCUSATIONS}, ordered by the accused
- * @param work null below level 5, and until the member has measured it
+ * @param work null until the member has measured it
  */
 public record Announcement(
         long since,

@@ -1,6 +1,5 @@
 package dev.quorate.core.peer;
 
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.UserCatalog;
 import dev.quorate.core.ring.UserSource;
@@ -24,11 +23,7 @@ public record ClusterCatalog(
     /** @param type in words, since a later release may have further types */
     public record BucketOutline(String name, int id, String type, int longestLifeSeconds, boolean local) {}
 
-    /** Null if the level of the ring is too low. */
-    public static @Nullable ClusterCatalog of(RingState ring, String receiverId) {
-        if (!ring.allows(Feature.LINK_CATALOGS)) {
-            return null;
-        }
+    public static ClusterCatalog of(RingState ring, String receiverId) {
         UserSource source = ring.users().source();
         return new ClusterCatalog(
                 ring.version().packed(),
@@ -48,12 +43,11 @@ public record ClusterCatalog(
 
     /** Whether linked clusters need a new greeting because of the users. */
     public static boolean usersChanged(RingState before, RingState now) {
-        return now.allows(Feature.LINK_CATALOGS)
-                && !(before.users().users().equals(now.users().users())
-                        && before.users()
-                                .source()
-                                .clusterId()
-                                .equals(now.users().source().clusterId()));
+        return !(before.users().users().equals(now.users().users())
+                && before.users()
+                        .source()
+                        .clusterId()
+                        .equals(now.users().source().clusterId()));
     }
 
     /** A cluster that follows passes no users on. Otherwise two that began to follow each other at once would swap theirs for ever. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param bucketDigests by bucket id
  * @param linksToYou whether the sender's ring has a link to the receiver's cluster
  * @param level of the sender's ring
- * @param catalog null below level 6, and unless the greeting answers a linked cluster
+ * @param catalog null unless the greeting answers a linked cluster
  */
 public record ClusterGreeting(
         String clusterId,

@@ -248,7 +248,7 @@ public final class PeerCalls {
         return health.peer(peer).share;
     }
 
-    /** The delay that the peer has reported of itself; {@link PeerReply.Pong#NO_DELAY} if it is dead or of an earlier release. */
+    /** The delay that the peer has reported of itself; {@link PeerReply.Pong#NO_DELAY} if it is dead. */
     public long delayNanos(NodeId peer) {
         return health.peer(peer).delayNanos;
     }

@@ -187,7 +187,7 @@ public sealed interface PeerReply {
     /**
      * To {@link PeerRequest.ForwardGet}.
      *
-     * @param lineage of the chosen state of a linearizable key; empty unless it was asked for, and from an earlier release
+     * @param lineage of the chosen state of a linearizable key; empty unless it was asked for
      */
     record ForwardedGet(Result<GetAnswer> result, List<Long> lineage) implements PeerReply {
         public ForwardedGet(Result<GetAnswer> result) {
@@ -243,10 +243,10 @@ public sealed interface PeerReply {
      * To {@link PeerRequest.Ping} and {@link PeerRequest.GossipDelta}.
      *
      * @param delayNanos by which the disk, pauses or the network slow the answering loop down
-     * @param clocks only in the answer to a ping; null from an earlier release
+     * @param clocks null except in the answer to a ping
      */
     record Pong(long delayNanos, @Nullable ClockReading clocks) implements PeerReply {
-        /** From a node that does not serve yet, or is of an earlier release. */
+        /** From a node that does not serve yet. */
         public static final long NO_DELAY = -1;
 
         public static final Pong INSTANCE = new Pong(NO_DELAY, null);

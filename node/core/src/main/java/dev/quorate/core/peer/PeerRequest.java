@@ -66,7 +66,7 @@ public sealed interface PeerRequest {
      *     the receiver is an owner
      * @param expiresAtHybridTime hybrid time after which the receiver drops the object (rules.md A16), or {@link #NEVER}
      * @param moveAttempt the move for which the old owner of the slot sends this; null for all other requests
-     * @param asOf packed version of the receiver's cluster's ring that the sender knew before it read the object (rules.md G6); 0 from earlier releases
+     * @param asOf packed version of the receiver's cluster's ring that the sender knew before it read the object (rules.md G6)
      * @param conditional whether the receiver shall say if it holds another value
      * @param changedSeconds as in {@link Compared.KeyedObject}
      * @param call names the client's call in all its attempts, so that a repetition can find this one; or {@link #NO_CALL}
@@ -514,7 +514,7 @@ public sealed interface PeerRequest {
     /** Remove each record that still is this object. The keys are as in {@link Vouch}. */
     record Collect(List<KeyDigest> keys) implements OfCollection {}
 
-    /** Report the load, for an operator. The server answers it, not core. Only for releases of level 5 or above. */
+    /** Report the load, for an operator. The server answers it, not core. */
     record AskLoad() implements PeerRequest {
         public static final AskLoad INSTANCE = new AskLoad();
     }
@@ -527,13 +527,13 @@ public sealed interface PeerRequest {
     /** Failure detection and gossip. */
     sealed interface OfMembership extends PeerRequest {}
 
-    /** Say whether this node has its data, because the disk of another one is about to be given up. Earlier releases take it for a ping. */
+    /** Say whether this node has its data, because the disk of another one is about to be given up. */
     record AskDisk() implements OfMembership {
         public static final AskDisk INSTANCE = new AskDisk();
     }
 
     /**
-     * Take a step towards the destruction of an absent member's disk, and report on it. Earlier releases take it for a ping.
+     * Take a step towards the destruction of an absent member's disk, and report on it.
      *
      * @param absent null for a disk that has never had a member
      * @param heartbeat its last one, which names this absence
@@ -552,7 +552,7 @@ public sealed interface PeerRequest {
         }
     }
 
-    /** The sender stops, and has no write that only its disk holds. Earlier releases take it for a ping. */
+    /** The sender stops, and has no write that only its disk holds. */
     record CleanStop(long heartbeat) implements OfMembership {}
 
     /** Ping this member for the sender, which gets no answer from it. */

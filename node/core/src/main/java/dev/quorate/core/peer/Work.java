@@ -27,7 +27,7 @@ public record Work(
         NodeCondition condition) {
     /** What the leading voter must know of a member before it gives up another one. The order is that of the encoding. Of the conditions of its shards, a node announces the one that comes last here. */
     public enum NodeCondition {
-        /** Below level 9, no condition is announced. */
+        /** Its disk hangs, or it has announced nothing yet. */
         UNKNOWN,
         SOUND,
         /** Its disk will soon be full, and a real share of it waits for a collection that one member holds up. */
@@ -98,8 +98,8 @@ public record Work(
     }
 
     /**
-     * The same from a node whose disk hangs. Release 1.2.0 would refuse gossip with a further condition, so the sign is a busiest slot without a part of the
-     * work, which no node announces otherwise. That release passes it on, and gives up no member while a condition is unknown.
+     * The same from a node whose disk hangs. The encoding has no condition for that, so the sign is a busiest slot without a part of the work, which no node
+     * announces otherwise.
      */
     public Work withHangingDisk() {
         return new Work(demand, low, peak, steadySinceSeconds, usedMiB, diskMiB, latePercent, 1, 0, hintsWait);

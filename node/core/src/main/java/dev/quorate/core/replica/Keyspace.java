@@ -10,7 +10,6 @@ import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.CurrentRing;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.RingState;
@@ -18,6 +17,7 @@ import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.storage.OrderTable;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,7 +35,7 @@ public final class Keyspace {
     private final Bytes hashSeed;
     private final KeyHasher hasher;
     private BucketCatalog catalog = BucketCatalog.NONE;
-    private boolean holdsTransactions;
+    private OptionalInt idTakenFromTransactions = OptionalInt.empty();
     // An operation asks several times, and the next one is mostly for the same bucket.
     private @Nullable Bucket lastFound;
     private SortedMap<Integer, Long> digests = Collections.emptySortedMap();
@@ -76,12 +76,19 @@ public final class Keyspace {
             }
         }
         digests = Collections.unmodifiableSortedMap(digestById);
-        // These have no name by which a client could reach them.
-        for (Bucket bucket : TransactionBuckets.of(ring)) {
-            byId.put(bucket.id(), bucket);
-            separators.put(bucket.id(), Bytes.EMPTY);
+        idTakenFromTransactions = TransactionBuckets.takenIn(catalog);
+        if (idTakenFromTransactions.isEmpty()) {
+            // These have no name by which a client could reach them.
+            for (Bucket bucket : TransactionBuckets.of(ring)) {
+                byId.put(bucket.id(), bucket);
+                separators.put(bucket.id(), Bytes.EMPTY);
+            }
         }
-        holdsTransactions = ring.allows(Feature.TRANSACTIONS);
+    }
+
+    /** An id that transactions need, but that a bucket of the cluster has or had. Such a cluster has no transactions. */
+    public OptionalInt idTakenFromTransactions() {
+        return idTakenFromTransactions;
     }
 
     /** A digest of all that gives the stored bytes of a bucket their meaning. Its id, N, R and W are not part of it. */
@@ -117,7 +124,7 @@ public final class Keyspace {
     }
 
     public boolean isTransactionRecord(Key key) {
-        return holdsTransactions && TransactionBuckets.isReserved(key.bucketId());
+        return idTakenFromTransactions.isEmpty() && TransactionBuckets.isReserved(key.bucketId());
     }
 
     public boolean isDropped(Key key) {

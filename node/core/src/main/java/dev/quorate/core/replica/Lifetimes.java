@@ -9,7 +9,6 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.version.CounterRules;
@@ -298,7 +297,7 @@ public final class Lifetimes {
             return nowSeconds();
         }
         int end = endSeconds(record.object());
-        if (end == Sibling.NO_EXPIRY || !node.ring().state().allows(Feature.COLLECTING)) {
+        if (end == Sibling.NO_EXPIRY) {
             return DueTable.NEVER;
         }
         long due = keptUntilSeconds(record);

@@ -45,12 +45,12 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveringSlots {
     /**
      * One bit for each slot. A zero byte at the end says that only those in {@link ShardEntries#REFILLS} are being refilled, or none without that entry.
-     * Release 1.2.0 ignores that byte and drops it with its next change, so the entry that it leaves behind no longer counts.
+     * Without that byte, such an entry is a leftover, and does not count.
      */
     private static final Bytes KEY = Bytes.utf8("recovering-slots");
     /**
      * The number of slots to which the bits under {@link #KEY} refer, as a power of two: the slots may be split between
-     * two starts. A second byte, which earlier releases ignore, says that the disk is an older copy.
+     * two starts. A second byte says that the disk is an older copy.
      */
     private static final Bytes CUT = Bytes.utf8("recovering-slots-cut");
 

@@ -10,7 +10,6 @@ import dev.quorate.core.model.Check;
  * @param workMicros the time that the page took
  */
 public record Strain(int pressurePercent, int clientsPercent, int workMicros) {
-    /** Also that of an earlier release, which reports none. */
     public static final Strain NONE = new Strain(0, 0, 0);
 
     public Strain {

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
  * Stores a mark ahead of every hybrid time issued. So the next process starts after all of them without reading any
  * record (rules.md A15), even if the wall clock is wrong by then. Confined to the event loop.
  *
- * <p>A disk with change feeds stores two seconds behind the mark, by which it notices that the time has gone back. Earlier releases ignore them.
+ * <p>A disk with change feeds stores two seconds behind the mark, by which it notices that the time has gone back.
  */
 public final class HybridClockMark {
     private static final Bytes KEY = Bytes.utf8("hybrid-clock-mark");

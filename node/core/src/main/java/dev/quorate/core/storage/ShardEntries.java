@@ -24,10 +24,7 @@ public final class ShardEntries {
     /** The keys that only a node with several loops writes. */
     public static final Storage.KeyRange OF_LOOPS = Storage.KeyRange.below("loop");
 
-    /**
-     * The notes of lone writes, by loop. They get no prefix: release 1.2.0 would leave such an entry behind, and take it for a sign of how many loops the
-     * former process had.
-     */
+    /** The notes of lone writes, by loop. They are stored without the prefix. */
     public static final Storage.KeyRange LONE_NOTES = Storage.KeyRange.below("lone-writes");
 
     /** The slots that each loop refills while it also repairs damage. They get no prefix either. */

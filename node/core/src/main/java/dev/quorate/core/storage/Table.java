@@ -21,7 +21,7 @@ public enum Table {
     CHANGES(7),
     /**
      * Group hash (16 bytes) and sort key to a checksum of both, for each record of a bucket with a separator. It is the only table that can be read in
-     * both directions: {@link Storage#scanOrderDescending}. Earlier releases lack it, so it must stay empty below level 8.
+     * both directions: {@link Storage#scanOrderDescending}.
      */
     ORDER(8);
 

@@ -6,7 +6,6 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.RecordWalk;
 import dev.quorate.core.replica.SweepPace;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
@@ -28,8 +27,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One pass through the records of a shard, after a bucket was dropped and when the ring reaches level 3. It removes the records of dropped buckets, and
- * the first time gives reminders to those that ended before there were any. A restart continues it. Confined to the event loop.
+ * One pass through the records of a shard, at its first start and after a bucket was dropped. It removes the records of dropped buckets. The first pass
+ * also gives reminders to ended records, which lack them in a data directory that was migrated from below level 3. A restart continues it. Confined to the event loop.
  */
 public final class Sweep {
     private static final Bytes KEY = Bytes.utf8("sweep");
@@ -75,12 +74,7 @@ public final class Sweep {
         }
     }
 
-    /** Below level 3 nothing runs here. */
     public void start() {
-        node.ring().once(Feature.COLLECTING, this::resume);
-    }
-
-    private void resume() {
         Watched.whenComplete(node.storage().get(Table.META, KEY), node.loop(), (stored, failure) -> {
             if (stored != null) {
                 progress = SweepProgress.decode(stored);

@@ -7,10 +7,8 @@ import dev.quorate.core.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a {@link Sweep} has come. Goals number what it has to know: 1 for level 3, and one more for each dropped bucket. With a new goal, it continues to
+ * How far a {@link Sweep} has come. Goals number what it has to know: 1 for the first pass, and one more for each dropped bucket. With a new goal, it continues to
  * the last hash, and wraps around to where it learned of that goal.
- *
- * <p>Releases that do not wrap around read only the first three fields, which are true without the others.
  *
  * @param reached the goal for which all records are swept
  * @param goal for which the records up to {@code position} are swept

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * u8 version = 1 | varint since ring, ring, horizon, pace | { varint node, u64 log id, u64 stamp } | 16 bytes of signature
  * </pre>
  *
- * <p>The pace has the time of catching up in its low 48 bits, and the idle time above them. Releases up to 1.3.0 read all of it as that time. One in the
- * future makes them wait for their usual interval.
+ * <p>The pace has the time of catching up in its low 48 bits, and the idle time above them.
  */
 public final class CursorToken {
     private static final int VERSION = 1;

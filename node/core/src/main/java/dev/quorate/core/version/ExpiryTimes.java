@@ -42,7 +42,8 @@ public final class ExpiryTimes {
         return Math.floorMod(-millis, 1000);
     }
 
-    private static long storable(long expiryMillis) {
+    /** The nearest time that can be stored. */
+    public static long storable(long expiryMillis) {
         return Math.max(EARLIEST_MILLIS, Math.min(expiryMillis, LATEST_MILLIS));
     }
 }

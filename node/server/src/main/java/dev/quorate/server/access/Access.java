@@ -2,7 +2,6 @@ package dev.quorate.server.access;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.CurrentRing;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.User;
 import dev.quorate.core.runtime.Metrics;
@@ -24,7 +23,6 @@ public final class Access {
     private final Credential none = new Credential(this, UserIndex::anonymous, Denial.NO_CREDENTIALS);
     private final Credential admin = new Credential(this, any -> ADMIN_CERTIFICATE, Denial.NO_CREDENTIALS);
     private UserIndex users = UserIndex.WITHOUT_RING;
-    private boolean healthChecksClosed;
     private @Nullable Denial toLocalFounders;
     private BiConsumer<Predicate<RingState>, Runnable> changes = (isAdmin, submitting) -> submitting.run();
 
@@ -52,7 +50,6 @@ public final class Access {
     public void follow(CurrentRing ring) {
         users = users.after(ring.state());
         ring.onChange((before, now) -> users = users.after(now));
-        ring.once(Feature.CLOSED_HEALTH_CHECKS, () -> healthChecksClosed = true);
     }
 
     /** @param askedBy runs a task so that the changes of the ring which it submits depend on a condition */
@@ -62,10 +59,6 @@ public final class Access {
 
     void changing(Predicate<RingState> isAdmin, Runnable submitting) {
         changes.accept(isAdmin, submitting);
-    }
-
-    boolean closesHealthChecks() {
-        return healthChecksClosed;
     }
 
     UserIndex users() {

@@ -70,7 +70,7 @@ public final class Credential {
 
     /** @param local whether the caller is on this machine */
     public @Nullable Denial objectionTo(String method, MethodRights.Need need, boolean local) {
-        if (need == MethodRights.Need.USER && !access.closesHealthChecks()) {
+        if (need == MethodRights.Need.USER && access.users() == UserIndex.WITHOUT_RING) {
             return null;
         }
         User known = user();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class MethodRights {
     /** What the caller of a method must be. */
     public enum Need {
-        /** A user, even one without rights; anybody below level 5, and while the node has no ring. */
+        /** A user, even one without rights; anybody while the node has no ring. */
         USER,
         /** A user. Each operation of the call then needs the right for its key. */
         KEYS,

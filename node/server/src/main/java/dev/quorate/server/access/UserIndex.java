@@ -1,7 +1,6 @@
 package dev.quorate.server.access;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.User;
 import dev.quorate.core.ring.UserCatalog;
@@ -12,18 +11,14 @@ import org.jspecify.annotations.Nullable;
 /** The users of one ring, by name and by token. Immutable. */
 final class UserIndex {
     /** Of a node that waits for its first ring. */
-    static final UserIndex WITHOUT_RING = new UserIndex(UserCatalog.NONE, true);
-
-    private static final UserIndex BELOW_LEVEL = new UserIndex(UserCatalog.OPEN, false);
+    static final UserIndex WITHOUT_RING = new UserIndex(UserCatalog.NONE);
 
     private final UserCatalog catalog;
-    private final boolean enforced;
     private final Map<String, User> byName = new HashMap<>();
     private final Map<Bytes, User> byToken = new HashMap<>();
 
-    private UserIndex(UserCatalog catalog, boolean enforced) {
+    private UserIndex(UserCatalog catalog) {
         this.catalog = catalog;
-        this.enforced = enforced;
         for (User user : catalog.users()) {
             byName.put(user.name(), user);
             user.tokens().forEach(token -> byToken.put(token.sha256(), user));
@@ -32,11 +27,8 @@ final class UserIndex {
 
     /** This one if the users are the same: a ring changes several times a second while slots move. */
     UserIndex after(RingState ring) {
-        if (!ring.allows(Feature.USERS)) {
-            return BELOW_LEVEL;
-        }
-        boolean same = this != WITHOUT_RING && enforced && catalog.equals(ring.users());
-        return same ? this : new UserIndex(ring.users(), true);
+        boolean same = this != WITHOUT_RING && catalog.equals(ring.users());
+        return same ? this : new UserIndex(ring.users());
     }
 
     @Nullable
@@ -61,6 +53,6 @@ final class UserIndex {
     /** An unknown token never counts as none: its sender has to learn that it is wrong while {@code anonymous} still exists. */
     @Nullable
     User holding(Bytes sha256) {
-        return enforced ? byToken.get(sha256) : anonymous();
+        return byToken.get(sha256);
     }
 }

@@ -6,7 +6,7 @@ import dev.quorate.core.ring.RingState;
 
 /** What a member tells a node whose disk it refuses. The member decides, because the ring on that disk may be older than the setting replace-after. */
 public enum Comeback {
-    /** The node waits for an operator. Earlier releases always mean this. */
+    /** The node waits for an operator. */
     NONE,
     /** The node sets its data aside and asks for admission. That data may hold the only copy of some writes. */
     KEEPING_DATA,

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why a connection between two nodes ended, or was refused. The text is for the operators of both.
  *
- * @param status of a node that has left or was removed; null for other causes, and from earlier releases
+ * @param status of a node that has left or was removed; null for other causes
  * @param comeback what a node does that is refused with {@link Reason#NODE_REMOVED}
  */
 public record ConnectionEnd(
         Reason reason, String text, @Nullable NodeStatus status, Comeback comeback) {
-    /** With these words a node of any release ends its streams when it is stopped in good order. */
+    /** With these words a node ends its streams when it is stopped in good order. */
     public static final String SHUTTING_DOWN = "The node is shutting down.";
 
     public ConnectionEnd(Reason reason, String text) {

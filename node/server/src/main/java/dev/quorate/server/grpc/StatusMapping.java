@@ -154,7 +154,7 @@ public final class StatusMapping {
         return status(refused("No cluster was bootstrapped: " + because + "."), "CHANGE_REFUSED", Map.of());
     }
 
-    /** For a repeated request whose first attempt has succeeded. The reason makes every release of kvctl ask again. */
+    /** For a repeated request whose first attempt has succeeded. The reason makes kvctl ask again. */
     public static Status foundingUnfinished(String clusterId) {
         String words = "This request has bootstrapped cluster " + clusterId + ", and this node is not a member yet.";
         return status(refused(words), "CHANGE_REFUSED", Map.of());
@@ -281,10 +281,9 @@ public final class StatusMapping {
                                 : "start " + d.or("down", "them") + " again")
                         + ", or stage the replacement as unsafe.");
             case NO_ROOM ->
-                refused(
-                        "Nothing was changed, because " + lackOfRoom(rejection.details())
-                                + ". Add nodes to the plan, enlarge the disks or storage.map, or delete data. To accept the"
-                                + " risk of full disks, run 'kvctl cluster commit --ignore-disk-limit' with a kvctl later than 1.1.0.");
+                refused("Nothing was changed, because " + lackOfRoom(rejection.details())
+                        + ". Add nodes to the plan, enlarge the disks or storage.map, or delete data. To accept the"
+                        + " risk of full disks, run 'kvctl cluster commit --ignore-disk-limit'.");
             case VOTERS_NEEDED ->
                 refused("Without these nodes, no majority of the voters would be left" + why
                         + ". Nothing was changed: remove fewer nodes at a time.");
@@ -601,7 +600,8 @@ public final class StatusMapping {
                         Code.UNKNOWN,
                         "The write may have been applied" + d.in(": ", "cause", "")
                                 + ". It was not applied a second time: " + advice.afterUnknownOutcome() + ".");
-            case NOT_BUILT -> needsLevel(d.or("feature", "The request"), d);
+            case NOT_BUILT ->
+                new Form(Code.UNIMPLEMENTED, d.or("cause", "This cluster cannot serve the request") + ".");
             case QUORUM_INVALID ->
                 invalid("options", "The requested quorum is not valid: " + d.or("cause", d.all()) + ".");
             case REQUEST_INVALID ->

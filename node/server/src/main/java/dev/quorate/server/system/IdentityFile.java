@@ -42,7 +42,7 @@ public final class IdentityFile implements BootSource {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private record Identity(String clusterId, String node, String uuid, long startNo, long boot) {
-        /** Always as long, so that it can be written over the one before. Older nodes read it too, and take not a byte more. */
+        /** Always as long, so that it can be written over the one before. */
         byte[] text() {
             String body = String.format(
                     Locale.ROOT,

@@ -155,9 +155,6 @@ class AccessTest {
         Client admin = connect(authority.issueAdmin("alice", now));
         users = UserServiceGrpc.newBlockingStub(admin.admin());
 
-        assertThat(outcome(() -> plain.with("qt_wrong").kv().get(get("carts"))))
-                .as("below level 4")
-                .isEqualTo(SERVED);
         ClusterServiceGrpc.newBlockingStub(plain.admin()).upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         Client stranger = connect(authority.issueClient("stranger", now, Duration.ofDays(1)));
         assertThat(outcome(() -> stranger.kv().get(get("carts"))))

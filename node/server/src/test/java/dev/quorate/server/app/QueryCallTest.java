@@ -37,12 +37,10 @@ class QueryCallTest {
     private static final String PASSED_ON = "quorate_client_shortcut_misses_total";
 
     private LocalNodes nodes;
-    private StatusRuntimeException belowItsLevel;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         nodes = LocalNodes.start(folder, 1, "");
-        belowItsLevel = refusal(() -> kv().query(query("chat7/").build()));
         ClusterServiceGrpc.newBlockingStub(nodes.admin(1))
                 .withDeadlineAfter(Patience.LIMIT)
                 .upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
@@ -137,8 +135,6 @@ class QueryCallTest {
 
     @Test
     void eachErrorNamesItsCause() {
-        assertThat(reason(belowItsLevel)).isEqualTo("NOT_BUILT");
-        assertThat(belowItsLevel).hasMessageContainingAll("Query", "level 8");
         assertRefused(
                 query("chat7/").setBucket(""),
                 Status.Code.FAILED_PRECONDITION,

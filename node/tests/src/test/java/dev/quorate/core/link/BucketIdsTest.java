@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,21 +12,20 @@ import org.junit.jupiter.api.Test;
 
 class BucketIdsTest {
     private static final long DIGEST = 77;
-    private static final int EARLIER_LEVEL = 5;
 
     @Test
-    void beforeTheUpgradeABucketGetsTheIdThatAnEarlierReleaseWouldGiveIt() {
-        assertThat(chosenBeside(Map.of())).isEqualTo(1000);
+    void aBucketGetsAnIdThatFollowsFromItsDigest() {
+        assertThat(chosenBeside(Map.of())).isEqualTo((1 << 14) + DIGEST);
     }
 
     @Test
-    void beforeTheUpgradeABucketTakesTheIdThatItHasInALinkedCluster() {
+    void aBucketTakesTheIdThatItHasInALinkedCluster() {
         assertThat(chosenBeside(Map.of(1004, DIGEST))).isEqualTo(1004);
     }
 
     private static int chosenBeside(Map<Integer, Long> theirDigests) {
         ClusterGreeting theirs =
-                new ClusterGreeting("west", 2, 0, new TreeMap<>(theirDigests), true, EARLIER_LEVEL, true);
-        return BucketIds.choose(DIGEST, BucketCatalog.NONE, List.of(theirs), EARLIER_LEVEL);
+                new ClusterGreeting("west", 2, 0, new TreeMap<>(theirDigests), true, Feature.LATEST_LEVEL, true);
+        return BucketIds.choose(DIGEST, BucketCatalog.NONE, List.of(theirs));
     }
 }

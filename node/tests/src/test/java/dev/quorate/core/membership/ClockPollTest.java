@@ -108,18 +108,6 @@ class ClockPollTest {
     }
 
     @Test
-    void aNodeAmongThoseOfAnEarlierReleaseDoesNotWaitForThem() {
-        ClockPoll poll = poll(3, 0);
-        poll.abstained();
-        assertThat(poll.conclude(STARTING, false).trust()).isEqualTo(Trust.ASSUMED);
-
-        poll.abstained();
-        assertThat(poll.conclude(STARTING, false))
-                .as("a jump waits for the next poll, by which the others may be upgraded")
-                .isEqualTo(new TimeSetting(Trust.AGREED, 0, 0, ClusterClock.TOLERANCE_MILLIS, 0));
-    }
-
-    @Test
     void aClockThatWasSetAsideMustComeCloserThanOneInUse() {
         TimeSetting aside = poll(3, 1_001, 0, 0).conclude(RUNNING, false);
 

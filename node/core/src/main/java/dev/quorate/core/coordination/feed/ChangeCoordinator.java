@@ -14,7 +14,6 @@ import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ChangeCursor;
@@ -94,7 +93,6 @@ public final class ChangeCoordinator {
             return;
         }
         try {
-            gate.require(Feature.CHANGES, "Changes");
             ClientGate.checkFilters(request.prefix(), request.first(), request.last());
             new FeedCall(request, own, timeout, done).begin();
         } catch (RefusedException invalid) {

@@ -13,7 +13,6 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage.KeyRange;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boolean reverse, boolean keysOnly) {
     static CheckedQuery of(ClientQuery query, ClientGate gate, Keyspace keyspace) throws RefusedException {
-        gate.require(Feature.GROUPS, "Query");
         Bucket bucket = gate.bucket(query.bucket());
         if (!bucket.isGrouped()) {
             throw new RefusedException(Failure.of(Failure.Kind.WRONG_BUCKET_TYPE)

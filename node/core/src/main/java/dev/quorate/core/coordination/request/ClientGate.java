@@ -28,7 +28,6 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
-import dev.quorate.core.ring.RingState;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.ContextToken;
 import dev.quorate.core.version.Dot;
@@ -87,7 +86,7 @@ public final class ClientGate {
         this.versions = local.versions();
         this.compression = compression;
         this.sizes = sizes;
-        this.expiries = new ExpiryChecks(local, this);
+        this.expiries = new ExpiryChecks(local);
     }
 
     public Bucket bucket(String name) throws RefusedException {
@@ -192,11 +191,8 @@ public final class ClientGate {
             throw invalid(
                     "if_absent", "it cannot be combined with a context that covers writes: leave out one of them");
         }
-        if (write.ifCurrent()) {
-            require(Feature.CONDITIONS, "if_current");
-            if (seen == null || write.ifAbsent()) {
-                throw invalid("if_current", "it needs the context of a read, and cannot be combined with if_absent");
-            }
+        if (write.ifCurrent() && (seen == null || write.ifAbsent())) {
+            throw invalid("if_current", "it needs the context of a read, and cannot be combined with if_absent");
         }
         ExpiryChecks.CheckedExpiry expiry = expiries.of(write, bucket);
         Sibling.Content kind = value == null ? Sibling.Content.TOMBSTONE : Sibling.Content.VALUE;
@@ -257,16 +253,6 @@ public final class ClientGate {
                             + ": give milliseconds since 1970, with after_millis below until_millis");
         }
         return window;
-    }
-
-    public void require(Feature feature, String what) throws RefusedException {
-        RingState ring = local.node().ring().state();
-        if (!ring.allows(feature)) {
-            throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
-                    .with("feature", what)
-                    .with("needed", feature.level())
-                    .with("level", ring.level()));
-        }
     }
 
     public static void checkFilters(Bytes prefix, KeyHash first, KeyHash last) throws RefusedException {
@@ -374,14 +360,6 @@ public final class ClientGate {
 
     /** The number of owners that count for a local quorum. */
     private int nearOwners(Key key, KeyHash hash) throws RefusedException {
-        RingState ring = local.node().ring().state();
-        if (!ring.allows(Feature.LOCAL_QUORUM)) {
-            throw new RefusedException(Failure.of(Failure.Kind.QUORUM_INVALID)
-                    .with(
-                            "cause",
-                            "local-quorum needs level " + Feature.LOCAL_QUORUM.level() + ", and the cluster has level "
-                                    + ring.level() + ". Nothing was done: run 'kvctl cluster upgrade'"));
-        }
         List<NodeId> owners = local.ownership().owners(key, hash);
         int near = datacenter.near(owners).size();
         if (near == 0) {

@@ -7,14 +7,13 @@ import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the expiry that a client asks for against its bucket and the cluster's level, and rounds it up to what the bucket keeps. */
+/** Checks the expiry that a client asks for against its bucket, and rounds it up to what the bucket keeps. */
 final class ExpiryChecks {
     /** The fields of the same names in a {@code WriteCommand}. */
     record CheckedExpiry(int expireAfterSeconds, int expirySeconds, int earlyMillis, boolean shortens) {
@@ -24,11 +23,9 @@ final class ExpiryChecks {
     private static final long FIRST_MILLIS = 1000 * Sibling.EPOCH_SECONDS;
 
     private final LocalReplica local;
-    private final ClientGate gate;
 
-    ExpiryChecks(LocalReplica local, ClientGate gate) {
+    ExpiryChecks(LocalReplica local) {
         this.local = local;
-        this.gate = gate;
     }
 
     CheckedExpiry of(ClientWrite write, Bucket bucket) throws RefusedException {
@@ -40,25 +37,22 @@ final class ExpiryChecks {
             return CheckedExpiry.NONE;
         }
         CheckedExpiry expiry = fixed == null ? ofLife(write.expireAfter(), bucket) : ofTime(fixed, bucket);
-        if (write.mutation() instanceof Mutation.Increment increment && increment.ensuresExpiry()) {
-            gate.require(Feature.EXACT_EXPIRY, "ensure_expiry");
-            if (expiry.expireAfterSeconds == 0) {
-                throw ClientGate.invalid(
-                        "ensure_expiry",
-                        "the increment has no TTL, and bucket " + bucket.name()
-                                + " has no default. Nothing was written: give the increment a TTL");
-            }
+        if (write.mutation() instanceof Mutation.Increment increment
+                && increment.ensuresExpiry()
+                && expiry.equals(CheckedExpiry.NONE)) {
+            throw ClientGate.invalid(
+                    "ensure_expiry",
+                    "the increment has no TTL, and bucket " + bucket.name()
+                            + " has no default. Nothing was written: give the increment a TTL");
         }
         if (write.mutation() instanceof Mutation.SetUpdate update
-                && !update.addExpirySeconds().isEmpty()) {
-            gate.require(Feature.EXACT_EXPIRY, "add_expire_times");
-            if (update.addExpirySeconds().size() != update.add().size()) {
-                throw ClientGate.invalid(
-                        "add_expire_times",
-                        "it has " + update.addExpirySeconds().size() + " times for "
-                                + update.add().size()
-                                + " added items. Nothing was written: give one time for each item, or none");
-            }
+                && !update.addExpirySeconds().isEmpty()
+                && update.addExpirySeconds().size() != update.add().size()) {
+            throw ClientGate.invalid(
+                    "add_expire_times",
+                    "it has " + update.addExpirySeconds().size() + " times for "
+                            + update.add().size()
+                            + " added items. Nothing was written: give one time for each item, or none");
         }
         return expiry;
     }
@@ -83,7 +77,6 @@ final class ExpiryChecks {
         if (millis == ExpiryTimes.NEVER) {
             return new CheckedExpiry(bucket.longestLifeSeconds(), 0, 0, false);
         }
-        gate.require(fixed.kept() ? Feature.EXPIRY : Feature.EXACT_EXPIRY, fixed.field());
         int longest = bucket.longestLifeSeconds() == 0 ? Bucket.MAX_LIFE_SECONDS : bucket.longestLifeSeconds();
         int seconds = ExpiryTimes.secondsOf(millis);
         if (fixed.kept() && (millis <= FIRST_MILLIS || millis > ExpiryTimes.millisOf(seconds, 0))) {
@@ -101,9 +94,7 @@ final class ExpiryChecks {
                     Instant.ofEpochMilli(millis) + " is more than " + longest + " s ahead, which is the maximum TTL in"
                             + " bucket " + bucket.name() + ". Nothing was written");
         }
-        // A coordinator of a release without fixed expiries goes by the life that comes closest.
-        int left = Math.min(Math.max(1, seconds - local.lifetimes().expiryAfter(0)), longest);
-        return new CheckedExpiry(left, seconds, isExact(bucket) ? ExpiryTimes.earlyMillisOf(millis) : 0, !fixed.kept());
+        return new CheckedExpiry(0, seconds, isExact(bucket) ? ExpiryTimes.earlyMillisOf(millis) : 0, !fixed.kept());
     }
 
     /** Rounded up to what the bucket keeps; 0 for null. */
@@ -111,7 +102,6 @@ final class ExpiryChecks {
         if (life == null) {
             return 0;
         }
-        gate.require(Feature.EXPIRY, field);
         if (life.isNegative() || life.isZero() || life.compareTo(Duration.ofSeconds(Bucket.MAX_LIFE_SECONDS)) > 0) {
             throw ClientGate.invalid(field, "it must be above 0 and at most 3650 days, not " + life.toSeconds() + " s");
         }
@@ -119,8 +109,7 @@ final class ExpiryChecks {
         return isExact(bucket) ? millis : 1000 * ExpiryTimes.wholeSeconds(millis);
     }
 
-    private boolean isExact(Bucket bucket) {
-        return bucket.type() == BucketType.LINEARIZABLE
-                && local.node().ring().state().allows(Feature.EXACT_EXPIRY);
+    private static boolean isExact(Bucket bucket) {
+        return bucket.type() == BucketType.LINEARIZABLE;
     }
 }

@@ -22,7 +22,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
@@ -85,7 +84,6 @@ public final class ScanCoordinator {
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
     public void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ScanAnswer>> done) {
         try {
-            gate.require(Feature.SCANS, "Scan");
             PageAttempt attempt = new PageAttempt(GroupedScans.prepare(scan, local.keyspace()), own, timeout, done);
             pages.increment();
             attempt.askSlots();

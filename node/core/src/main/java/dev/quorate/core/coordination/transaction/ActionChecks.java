@@ -16,12 +16,12 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.TransactionBuckets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /** Checks a transaction before anything is written. Each action passes the {@link ClientGate} as its plain call would. Confined to the event loop. */
 final class ActionChecks {
@@ -34,7 +34,14 @@ final class ActionChecks {
     }
 
     CheckedTransaction check(ClientTransaction request) throws RefusedException {
-        gate.require(Feature.TRANSACTIONS, "A transaction");
+        OptionalInt taken = local.keyspace().idTakenFromTransactions();
+        if (taken.isPresent()) {
+            throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
+                    .with(
+                            "cause",
+                            "This cluster has no transactions, because it has used the bucket id " + taken.getAsInt()
+                                    + ", which they need. Nothing was done: copy the buckets to a new cluster"));
+        }
         checkSizes(request);
         List<CheckedAction> actions = new ArrayList<>();
         // Only used for look-ups: its order is never visible.

@@ -2,7 +2,6 @@ package dev.quorate.core.coordination.write;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.Dot;
@@ -28,9 +27,7 @@ final class LoneCopy {
 
     /** Null unless one of several owners may acknowledge the write. */
     static @Nullable LoneCopy of(LocalReplica local, int required, int owners) {
-        return required == 1 && owners > 1 && local.node().ring().state().allows(Feature.VACANCIES)
-                ? new LoneCopy(local)
-                : null;
+        return required == 1 && owners > 1 ? new LoneCopy(local) : null;
     }
 
     /**

@@ -11,7 +11,6 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.CausalContext;
@@ -153,9 +152,7 @@ final class SetWrites implements WriteSemantics {
      * whose repetition must not void those of the first.
      */
     private long callOf(WriteCommand command) {
-        if (command.window() == null
-                || command.requestId().isEmpty()
-                || !local.node().ring().state().allows(Feature.REPETITION_MARKS)) {
+        if (command.window() == null || command.requestId().isEmpty()) {
             return Sibling.NO_CALL;
         }
         long call = local.keyspace().plainHash(new Key(0, command.requestId())).low();

@@ -126,14 +126,12 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
     private @Nullable ContestTally plainTally() {
         int counting = terms.counting().size();
         int majority = ownersForAlone(counting);
-        boolean judged = command.w() >= majority
-                && followUp != FollowUp.NONE
-                && terms.ring().allows(Feature.CONDITIONS);
+        boolean judged = command.w() >= majority && followUp != FollowUp.NONE;
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
     }
 
     private @Nullable ContestTally conditionalTally() {
-        return command.isConditional() && terms.ring().allows(Feature.CONDITIONS)
+        return command.isConditional()
                 ? ContestTally.ofConditional(
                                 terms.owners().size(),
                                 ownersForAlone(terms.owners().size()),

@@ -2,17 +2,14 @@ package dev.quorate.server.grpc.admin;
 
 import dev.quorate.core.WholeNode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Clock;
-import dev.quorate.core.topology.Rejection;
 import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
 import dev.quorate.proto.admin.v1.GetAutoscaleRequest;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
 import dev.quorate.proto.admin.v1.UpdateAutoscaleResponse;
 import dev.quorate.server.grpc.Answers;
-import dev.quorate.server.grpc.StatusMapping;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
@@ -31,10 +28,6 @@ public final class AutoscaleGrpcService extends AutoscaleServiceGrpc.AutoscaleSe
     @Override
     public void getAutoscale(GetAutoscaleRequest request, StreamObserver<GetAutoscaleResponse> observer) {
         RingState ring = whole.ring().state();
-        if (!ring.allows(Feature.SCALING)) {
-            Answers.fail(observer, StatusMapping.of(Rejection.levelTooLow("Autoscaling", Feature.SCALING, ring)));
-            return;
-        }
         Answers.send(
                 observer,
                 ScalingCodec.decision(whole.autoscaling().decision())

@@ -9,10 +9,8 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.reclaim.WaitingRecords;
 import dev.quorate.core.replica.LostKeys.LossReport;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Clock;
-import dev.quorate.core.topology.Rejection;
 import dev.quorate.proto.admin.v1.CompactNodeRequest;
 import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.GetConfigRequest;
@@ -26,7 +24,6 @@ import dev.quorate.proto.admin.v1.NodeFitness;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
-import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.monitoring.ClockMessages;
 import dev.quorate.server.grpc.monitoring.DamagedIndex;
 import dev.quorate.server.grpc.monitoring.LargeGroups;
@@ -161,10 +158,6 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void compactNode(CompactNodeRequest request, StreamObserver<CompactNodeResponse> observer) {
         RingState ring = core.whole().ring().state();
-        if (!ring.allows(Feature.RUNS)) {
-            Answers.fail(observer, StatusMapping.of(Rejection.levelTooLow("A compaction", Feature.RUNS, ring)));
-            return;
-        }
         // Counted first: a record that is removed during the compaction may keep its space as well.
         NettyEventLoop.escalateErrorOf(core.call(Shard::waitingRecords).whenComplete((waiting, thrown) -> {
             storage.compact();

@@ -3,7 +3,6 @@ package dev.quorate.server.grpc.admin;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.ClusterLink;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.Security;
@@ -115,10 +114,6 @@ public final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServi
     }
 
     private List<String> obstacles(RingState ring) {
-        if (!ring.allows(Feature.SECURITY)) {
-            return List.of("requiring TLS needs level " + Feature.SECURITY.level() + ", and this cluster has level "
-                    + ring.level() + ": run 'kvctl cluster upgrade'");
-        }
         if (!security.hasTls()) {
             return List.of(self + " has no TLS: set tls.ca in its configuration, and restart it");
         }

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.admin;
 
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.UserCatalog;
 import dev.quorate.core.runtime.Clock;
@@ -114,7 +113,7 @@ public final class UserGrpcService extends UserServiceGrpc.UserServiceImplBase {
     @Override
     public void listUsers(ListUsersRequest request, StreamObserver<ListUsersResponse> observer) {
         RingState ring = topology.state();
-        UserCatalog users = ring.allows(Feature.USERS) ? ring.users() : UserCatalog.OPEN;
+        UserCatalog users = ring.users();
         Answers.send(
                 observer,
                 ListUsersResponse.newBuilder()

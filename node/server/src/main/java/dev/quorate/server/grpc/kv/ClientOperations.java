@@ -155,7 +155,7 @@ public final class ClientOperations {
         this.unavailable =
                 metrics.counter("client_unavailable_total", "Operations failed: too few replicas answered in time");
         this.sentAway = metrics.counter(
-                "client_redirects_total", "Operations of earlier SDKs and stubs refused: the node limps");
+                "client_redirects_total", "Operations of clients that ignore shares, refused: the node limps");
         this.readsWaited = metrics.counter("client_reads_waited_total", "Times that a read had to wait for memory");
         this.overloaded = Admission.overloaded(metrics);
     }

@@ -33,9 +33,6 @@ public final class ClusterPoll {
     /** Above the silence after which a peer counts as unreachable, so that a paused node shows as down at once. */
     public static final Duration PATIENCE = Duration.ofMillis(900);
 
-    /** Of a member's release, not of the ring. Earlier ones would log each request as malformed (rules.md U1). */
-    private static final int REPORTING_LEVEL = 5;
-
     private final NodeId self;
     private final String clusterName;
     private final NodeCore core;
@@ -104,7 +101,7 @@ public final class ClusterPoll {
         for (NodeEntry member : core.whole().ring().state().active()) {
             NodeId id = member.id();
             PeerCalls peers = core.router().peers();
-            if (!id.equals(self) && peers.answering(id) && peers.levelOf(id) >= REPORTING_LEVEL) {
+            if (!id.equals(self) && peers.answering(id)) {
                 CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
                 calls.add(ended);
                 peers.call(

@@ -278,8 +278,7 @@ record Overview(
                         STATUS);
             // It has a line among the gaps of protection, with what the cluster will do.
             case VACANT -> null;
-            case UNKNOWN ->
-                condition("The node sent no report. It may be very busy, or run an earlier release.", STATUS);
+            case UNKNOWN -> condition("The node sent no report. It may be very busy.", STATUS);
             default ->
                 notReaching(member.id()).isEmpty()
                         ? null

@@ -11,7 +11,6 @@ import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.server.grpc.BoundedStatus;
-import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.calls.PeerPortGuard;
 import dev.quorate.server.tls.Handshakes;
@@ -182,12 +181,6 @@ final class ClusterStream implements Counterpart {
     public void greeted(PeerGreeting answer, ByteString challenge) {
         greeted = new Contact.Greeted(LinkPort.decode(answer));
         onRound.accept(this);
-    }
-
-    /** Releases with links answer every greeting, and leave the judgement to the node that connects. */
-    @Override
-    public ConnectionEnd refused(ConnectionEnd end, String address) {
-        return ConnectionEnd.mismatch(address + " runs a release without links: install this one there");
     }
 
     @Override

@@ -47,8 +47,8 @@ interface Counterpart {
     /** @param challenge that was sent with the greeting */
     void greeted(PeerGreeting answer, ByteString challenge);
 
-    /** The other node has ended the stream with this refusal. Returns it as the operator of this node should read it. */
-    ConnectionEnd refused(ConnectionEnd end, String address);
+    /** The other node has ended the stream with this refusal. */
+    default void refused(ConnectionEnd end) {}
 
     /** No address has worked in this round. */
     default void unreachable() {}

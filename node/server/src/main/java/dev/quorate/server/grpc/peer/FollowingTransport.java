@@ -27,12 +27,9 @@ public final class FollowingTransport implements PeerTransport {
      * The stream of the first loop to a peer.
      *
      * @param connection its number; 0 if there is none
-     * @param peerLoops 0 for an earlier release, which keeps only one stream of each peer
-     * @param routesOperations whether the peer passes a relayed request to the loop that it names
      * @param problem why it takes no requests; empty if it does
      */
-    record FirstStream(
-            long connection, String address, int level, int peerLoops, boolean routesOperations, String problem) {}
+    record FirstStream(long connection, String address, int level, int peerLoops, String problem) {}
 
     /** The state of this loop's own stream to a peer. Only {@code OPEN} sends over it. */
     private enum Phase {
@@ -198,16 +195,14 @@ public final class FollowingTransport implements PeerTransport {
     }
 
     private void review(Route route) {
-        if (!own.isRunning() || route.first.connection == 0 || route.first.peerLoops == 0) {
+        if (!own.isRunning() || route.first.connection == 0) {
             return;
         }
-        // Without routed requests, only an own stream shows that the peer's loop hangs (rules.md C9).
-        boolean required = !route.first.routesOperations;
         if (monitored.contains(route.peer)) {
             route.demand.renew();
         }
-        if (required || route.demand.needsStream()) {
-            open(route, required);
+        if (route.demand.needsStream()) {
+            open(route);
         } else if (route.phase != Phase.CLOSED) {
             close(route);
         } else {
@@ -222,11 +217,11 @@ public final class FollowingTransport implements PeerTransport {
         }
     }
 
-    private void open(Route route, boolean required) {
+    private void open(Route route) {
         if (route.phase == Phase.DRAINING) {
             route.phase = Phase.OPENING;
         } else if (route.phase == Phase.CLOSED) {
-            if (!required && !policy.tryOpening()) {
+            if (!policy.tryOpening()) {
                 own.streamMetrics.postponed().increment();
                 return;
             }
@@ -252,10 +247,9 @@ public final class FollowingTransport implements PeerTransport {
         }
     }
 
-    /** Whether requests go over the own stream. One that cannot be opened leaves them with the first loop, if the peer routes them. */
+    /** Whether requests go over the own stream. One that cannot be opened leaves them with the first loop. */
     private boolean isDirect(Route route) {
-        if (route.phase == Phase.OPENING
-                && (route.first.routesOperations ? own.reachable(route.peer) : own.hasTried(route.peer))) {
+        if (route.phase == Phase.OPENING && own.reachable(route.peer)) {
             route.phase = Phase.OPEN;
         }
         return route.phase == Phase.OPEN;

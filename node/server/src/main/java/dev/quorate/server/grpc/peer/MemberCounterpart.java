@@ -57,11 +57,10 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     }
 
     @Override
-    public ConnectionEnd refused(ConnectionEnd end, String address) {
+    public void refused(ConnectionEnd end) {
         if (end.reason() == ConnectionEnd.Reason.NODE_REMOVED) {
             events.onRefusedAsGone(peer, end);
         }
-        return end;
     }
 
     @Override

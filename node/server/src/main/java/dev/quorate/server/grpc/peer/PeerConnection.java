@@ -274,13 +274,8 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
             PeerGreeting.Builder greeting = transport.limits.addTo(peer.greeting()).toBuilder()
                     .setChallenge(challenge)
                     .setLoops(loop.siblings().size())
-                    .setLoop(loop.index());
-            // An earlier release would carry answers to whichever loop its own stream has reached.
-            if (loop.siblings().size() == 1) {
-                greeting.setStream(streamId);
-            } else {
-                greeting.setStreamOfLoop(streamId);
-            }
+                    .setLoop(loop.index())
+                    .setStream(streamId);
             RequestBatch first = new RequestBatch();
             first.greeting = greeting.build();
             out.onNext(first);
@@ -506,8 +501,12 @@ final class PeerConnection implements ClientResponseObserver<RequestBatch, Answe
             return;
         }
         ConnectionEnd reason = ConnectionEnd.of(address, thrown);
-        onLoop(() ->
-                end(ended || reason.reason() == ConnectionEnd.Reason.CLOSED ? reason : peer.refused(reason, address)));
+        onLoop(() -> {
+            if (!ended && reason.reason() != ConnectionEnd.Reason.CLOSED) {
+                peer.refused(reason);
+            }
+            end(reason);
+        });
     }
 
     @Override

@@ -76,10 +76,9 @@ final class PeerConnector {
     private boolean tried;
     private boolean refused;
     private int level;
-    /** As the peer has said; until then it is taken to be like this node. 0 for an earlier release. */
+    /** As the peer has said; until then it is taken to be like this node. */
     private int peerLoops;
 
-    private boolean routesOperations;
     /** Requests of the present connection, including those whose callers have given up. */
     private long unanswered;
 
@@ -227,8 +226,7 @@ final class PeerConnector {
 
     FollowingTransport.FirstStream describe() {
         long number = connection != null && connection.isEstablished() ? connection.number() : 0;
-        return new FollowingTransport.FirstStream(
-                number, found, level, peerLoops, routesOperations, unreachableBecause());
+        return new FollowingTransport.FirstStream(number, found, level, peerLoops, unreachableBecause());
     }
 
     /** The other loops would repeat what the first one says about a peer. */
@@ -294,7 +292,6 @@ final class PeerConnector {
     /** The peer has accepted the greeting. */
     void established(PeerGreeting answer) {
         level = ClusterIdentity.levelOf(answer.getLevel());
-        routesOperations = answer.getRoutesOperations();
         refused = false;
         tried = true;
         delay = FIRST_RETRY;

@@ -13,7 +13,7 @@ public record PeerLimits(long queueBytes, int messageBytes) {
     /** A message with fewer bytes takes further requests or answers. */
     static final int BATCH_BYTES = 1 << 20;
 
-    /** Every release can receive this. */
+    /** Every node can receive this. */
     private static final int LEAST_BYTES = 8 << 20;
 
     /** For the framing of up to a mebibyte of small messages around a large one. */

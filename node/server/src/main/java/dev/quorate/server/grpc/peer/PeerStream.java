@@ -212,6 +212,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         sender = "peer " + from;
         boot = greeting.getBoot();
         peerLoop = withinLoops(greeting.getLoop());
+        // The previous release sends the second field if it has several loops (Feature.OFFERS).
         streamId = greeting.getStream() | greeting.getStreamOfLoop();
         address = greeting.getWhereabouts().getPeerAddress();
 
@@ -268,6 +269,7 @@ final class PeerStream implements StreamObserver<RequestBatch> {
         first.greeting = service.limits.addTo(own).toBuilder()
                 .setLoops(context.loop().siblings().size())
                 .setLoop(context.loop().index())
+                // Only the previous release reads it (Feature.OFFERS).
                 .setRoutesOperations(true)
                 .build();
         first.ringVersion = own.hasLink() ? service.identity.epoch() : 0;

@@ -10,7 +10,7 @@ import dev.quorate.proto.peer.v1.PeerClocks;
 import dev.quorate.proto.peer.v1.Ping;
 import dev.quorate.proto.peer.v1.Pong;
 
-/** Pings and their answers, between core and the wire. A question that rides on a ping gets a plain answer from a release that does not know it. */
+/** Pings and their answers, between core and the wire. Some questions and reports ride on them. */
 final class PingCodec {
     private PingCodec() {}
 

@@ -17,7 +17,7 @@ public final class WarmUpDecision {
     /** Nodes sample their counters each second, and are asked as often. So an older failure is over. */
     private static final long RECENT_SECONDS = 2;
 
-    /** A report names its problems only in words. All releases have these in common. The rate of errors would also count conditions that were not met. */
+    /** A report names its problems only in words. The previous release uses the same. The rate of errors would also count conditions that were not met. */
     private static final Pattern FAILURES = Pattern.compile("too few replicas answered|was overloaded");
 
     private WarmUpDecision() {}

@@ -220,19 +220,6 @@ class FollowingTransportTest {
         assertThat(metric("peer_streams_open")).isZero();
     }
 
-    /** As release 1.3.0. Its first loop would answer a relayed ping for a loop that hangs. */
-    @Test
-    void aPeerThatRoutesNoOperationsKeepsItsStream() throws Exception {
-        peer.routesOperations = false;
-        connect();
-        awaitOwnStream();
-
-        pass(IDLE_TIMEOUT.multipliedBy(10));
-
-        assertThat(completed().isRelayed()).isFalse();
-        assertThat(metric("peer_streams_closed_total")).isZero();
-    }
-
     @Test
     void aRestartFailsTheRequestsOnBothWaysAndTheStreamReturnsAtOnce() throws Exception {
         connect();

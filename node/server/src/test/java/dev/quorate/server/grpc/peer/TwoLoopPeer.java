@@ -44,7 +44,6 @@ final class TwoLoopPeer implements ServerInterceptor {
 
     final NettyEventLoop first;
     final AtomicInteger streams = new AtomicInteger();
-    volatile boolean routesOperations = true;
     /** The number in its greetings. */
     volatile int claimedLoops = 2;
     /** Its answers are lost, and its connections stay open. */
@@ -136,10 +135,8 @@ final class TwoLoopPeer implements ServerInterceptor {
                 AnswerBatch batch = (AnswerBatch) message;
                 batch.receiving = receiving;
                 if (batch.greeting != null) {
-                    batch.greeting = batch.greeting.toBuilder()
-                            .setRoutesOperations(routesOperations)
-                            .setLoops(claimedLoops)
-                            .build();
+                    batch.greeting =
+                            batch.greeting.toBuilder().setLoops(claimedLoops).build();
                 }
                 if (!cutOff) {
                     super.sendMessage(message);
