@@ -154,7 +154,7 @@ class AdminCommandsTest {
                         gap -> assertThat(gap).isEmpty(),
                         header -> assertThat(header).isEqualTo("SEEN BY  NODE  AS    HEARTBEAT  AGE    ACCUSED BY"),
                         view -> assertThat(view).isEqualTo("n2       n1    DOWN  7.120      12.3s  n2"));
-        assertThat(run.err()).contains("cluster c0ffee, epoch 1, N=2, 4 slots, level 1, as n2 sees it");
+        assertThat(run.err()).contains("cluster c0ffee, epoch 1, N=2, 4 slots, level 11, as n2 sees it");
         assertThat(kvctl("cluster", "status", "-o", "json").out())
                 .startsWith("{\"clusterId\":\"c0ffee\",\"epoch\":1,\"slots\":4,\"replicas\":2,\"answeredBy\":\"n2\","
                         + "\"ringVersion\":1,\"moves\":0,\"paused\":false,\"voters\":[\"n1\"],"
@@ -166,7 +166,9 @@ class AdminCommandsTest {
                                 + "\",\"datacenter\":\"dc1\",\"rack\":\"r1\",\"host\":\"h2\",\"weight\":2.0,\"slots\":4,"
                                 + "\"ledSlots\":3,\"slotsArriving\":0,\"slotsLeaving\":0,\"ringVersion\":0,\"version\":\"0.1.0\",\"level\":1,\"pid\":42,\"uptimeSeconds\":3700,\"appendedLsn\":9,"
                                 + "\"syncedLsn\":8,\"checkpointLsn\":7,\"memoryTableBytes\":6,\"dataFileBytes\":5242880,"
-                                + "\"diskFreeBytes\":4,\"loopBusyPercent\":[],\"durability\":\"sync\",\"liveDataBytes\":5242880,\"sees\":[{\"id\":\"n1\",\"seenAs\":\"DOWN\","
+                                + "\"diskFreeBytes\":4,\"loopBusyPercent\":[],\"durability\":\"sync\",\"liveDataBytes\":4194304,"
+                                + "\"diskInUseBytes\":5242880,\"logBytes\":0,\"spareBytes\":0,\"runs\":0,\"sharePercent\":100,\"latePeers\":[],"
+                                + "\"clockOffsetMillis\":0,\"clockConfirmed\":false,\"clockProblem\":\"\",\"sees\":[{\"id\":\"n1\",\"seenAs\":\"DOWN\","
                                 + "\"startNo\":7,\"heartbeat\":120,\"heartbeatAgeSeconds\":12.3,\"accusers\":[\"n2\"],"
                                 + "\"load\":0}]},{\"id\":\"n3\",\"state\":\"GONE\",\"ringStatus\":\"LEFT\",");
         assertThat(kvctl("cluster", "status", "--all").out()).contains("n3    LEFT");

@@ -275,7 +275,7 @@ class BackupCommandsTest {
         create();
         target.maxRecordBytes = 8;
         assertThat(restore().err()).contains("9 bytes, and this cluster takes at most 8");
-        target.maxRecordBytes = 0;
+        target.maxRecordBytes = 1 << 20;
         on(target, "bucket", "create", "carts", "--longest-life", "1d");
         assertThat(restore().err()).contains("at most 86400 s", "does not expire");
         assertThat(target.received(PutRequest.class)).isEmpty();
@@ -283,8 +283,6 @@ class BackupCommandsTest {
 
     @Test
     void usersAreAddedButNoneIsReplacedAndAClosedClusterStaysClosed() {
-        source.level = 4;
-        target.level = 4;
         for (String name : List.of("anonymous", "ops", "shop")) {
             source.users.put(
                     name,
@@ -368,8 +366,6 @@ class BackupCommandsTest {
 
     @Test
     void restoreCreatesABucketWithItsDictionaryAndLocalFromTheStart() throws IOException {
-        source.level = 6;
-        target.level = 6;
         Files.writeString(folder.resolve("words"), "a dictionary");
         on(source, "bucket", "create", "eu", "--dictionary", "words", "--local");
         create();

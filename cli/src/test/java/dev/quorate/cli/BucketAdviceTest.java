@@ -70,16 +70,6 @@ final class BucketAdviceTest {
     }
 
     @Test
-    void itStaysGeneralIfNoNodeTellsTheType() {
-        refusesWith("NOT_ENOUGH_REPLICAS_ALIVE");
-
-        Run run = kvctl("get k");
-
-        assertThat(run.exitCode()).isEqualTo(5);
-        assertThat(run.err()).endsWith("with -c one, unless the bucket is linearizable\n");
-    }
-
-    @Test
     void aSetGetsAnExpiryByAnAddAndNotByAPut() {
         hasBucket(BucketType.BUCKET_TYPE_SET);
         node.found = GetResponse.newBuilder()
@@ -94,7 +84,7 @@ final class BucketAdviceTest {
     private void hasBucket(BucketType type) {
         node.maxRecordBytes = 1000;
         node.topology = Topology.newBuilder()
-                .setLevel(8)
+                .setLevel(11)
                 .addBuckets(Topology.Bucket.newBuilder().setName("things").setType(type))
                 .build();
     }

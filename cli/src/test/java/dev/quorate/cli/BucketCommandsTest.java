@@ -85,7 +85,6 @@ class BucketCommandsTest {
     @CsvSource({
         "create a/b, 2, is not 1 to 64 of",
         "create b --dictionary missing, 2, does not exist",
-        "create b --local, 1, needs cluster level 6",
         "create b --n 0, 2, --n must be at least 1",
         "create b --ttl never, 2, write --ttl none",
         "create b --max-ttl 10ms, 2, --max-ttl must be whole seconds",
@@ -114,7 +113,6 @@ class BucketCommandsTest {
 
     @Test
     void setAsksInATerminalBeforeAFeedLosesChanges() {
-        node.level = 7;
         assertThat(declining("bucket set carts --changes 3d").exitCode()).isZero();
 
         assertThat(declining("bucket set carts --changes 1d").err())
@@ -246,14 +244,14 @@ class BucketCommandsTest {
     }
 
     @Test
-    void copyGivesNoExpiringValueToAClusterThatWouldKeepItForEver() throws IOException {
+    void copyGivesNothingToAClusterWhoseLevelIsTooLow() throws IOException {
         node.store("carts", "session", "dave", Instant.now().plusSeconds(600));
         try (FakeBuckets old = new FakeBuckets()) {
-            old.level = 0;
+            old.level = 10;
             Run run = kvctl("bucket copy carts default --to-endpoints " + old.endpoint());
             assertThat(run.exitCode()).isEqualTo(1);
-            assertThat(run.err()).contains("session expires", "kvctl cluster upgrade", "--resume");
-            assertThat(old.values("default", "bob")).containsExactly("pen");
+            assertThat(run.err()).contains("has level 10", "kvctl cluster upgrade");
+            assertThat(old.values("default", "bob")).isEmpty();
             assertThat(old.values("default", "session")).isEmpty();
         }
     }

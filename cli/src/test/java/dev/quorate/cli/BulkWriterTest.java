@@ -47,7 +47,6 @@ class BulkWriterTest {
     @BeforeEach
     void start() throws IOException {
         node = new FakeBuckets();
-        node.level = 8;
         node.add("from");
         node.add("to");
         node.store("from", "k", "v", expiry);
@@ -176,10 +175,9 @@ class BulkWriterTest {
                 .isCloseTo(expiry.getEpochSecond() + 86_400, within(600L));
     }
 
-    @ParameterizedTest
-    @CsvSource({"8, 2100-01-01T00:00:00.250Z", "7, 2100-01-01T00:00:01Z"})
-    void anImportSendsMillisecondsFromLevelEightAndRoundsThemUpBelow(int level, Instant sent) throws IOException {
-        node.level = level;
+    @Test
+    void anImportSendsMilliseconds() throws IOException {
+        Instant sent = Instant.parse("2100-01-01T00:00:00.250Z");
         node.secondsAhead = Instant.parse("2099-12-31T00:00:00Z").getEpochSecond() - expiry.getEpochSecond();
         Files.writeString(
                 folder.resolve("rows.jsonl"),
@@ -350,16 +348,6 @@ class BulkWriterTest {
                 .isZero();
 
         assertThat(windows()).hasSize(2).last().asString().startsWith("0-2000");
-    }
-
-    @Test
-    void nodesThatTellNoTimeGetNoWindow() throws IOException {
-        prepareTyped("latest");
-        node.leadMillis = 0;
-
-        assertThat(kvctl("import rows.jsonl --bucket typed").exitCode()).isZero();
-
-        assertThat(windows()).containsExactly("0-0");
     }
 
     /** The node's timestamps stand at 10,000,000, far ahead of its time, so that the windows do not depend on the moment. */

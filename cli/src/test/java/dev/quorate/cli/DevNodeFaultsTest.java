@@ -191,8 +191,6 @@ class DevNodeFaultsTest {
     @Test
     void noNodeGetsAFaultIfOneOfThemCannot() throws IOException {
         up(2);
-        Files.delete(folder.resolve(".quorate/dev/n2/disk-fault"));
-        assertThat(kvctl("dev disk 1 2 --stall").err()).contains("an earlier release of kvctl started the node");
         succeeds("dev kill 2");
         for (String command : List.of("dev disk 1 2 --stall", "dev pause 1 2 --for 1s --every 2s")) {
             Run run = kvctl(command);

@@ -181,7 +181,7 @@ class DevRemoveTest {
     private final class TopologyOfOne extends TopologyServiceGrpc.TopologyServiceImplBase {
         @Override
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> answer) {
-            Topology.Builder topology = Topology.newBuilder();
+            Topology.Builder topology = Topology.newBuilder().setLevel(11);
             topology.addNodesBuilder().setId("n1").setAdminAddress("127.0.0.1:" + first.getPort());
             reply(answer, GetTopologyResponse.newBuilder().setTopology(topology).build());
         }

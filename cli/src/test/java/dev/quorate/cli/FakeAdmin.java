@@ -16,6 +16,7 @@ import dev.quorate.proto.admin.v1.CommitPlanRequest;
 import dev.quorate.proto.admin.v1.CommitPlanResponse;
 import dev.quorate.proto.admin.v1.CompactNodeRequest;
 import dev.quorate.proto.admin.v1.CompactNodeResponse;
+import dev.quorate.proto.admin.v1.DiskUsage;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
@@ -28,6 +29,8 @@ import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
 import dev.quorate.proto.admin.v1.GetRingRequest;
 import dev.quorate.proto.admin.v1.GetRingResponse;
+import dev.quorate.proto.admin.v1.GetSecurityRequest;
+import dev.quorate.proto.admin.v1.GetSecurityResponse;
 import dev.quorate.proto.admin.v1.HintBacklog;
 import dev.quorate.proto.admin.v1.HintServiceGrpc;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
@@ -35,8 +38,11 @@ import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.admin.v1.InspectServiceGrpc;
 import dev.quorate.proto.admin.v1.LimitTransfersRequest;
 import dev.quorate.proto.admin.v1.LimitTransfersResponse;
+import dev.quorate.proto.admin.v1.LinkServiceGrpc;
 import dev.quorate.proto.admin.v1.ListHintsRequest;
 import dev.quorate.proto.admin.v1.ListHintsResponse;
+import dev.quorate.proto.admin.v1.ListLinksRequest;
+import dev.quorate.proto.admin.v1.ListLinksResponse;
 import dev.quorate.proto.admin.v1.ListTransfersRequest;
 import dev.quorate.proto.admin.v1.ListTransfersResponse;
 import dev.quorate.proto.admin.v1.Member;
@@ -44,6 +50,7 @@ import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.MemberVerdict;
 import dev.quorate.proto.admin.v1.Move;
 import dev.quorate.proto.admin.v1.MoveKind;
+import dev.quorate.proto.admin.v1.NodeFitness;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.PauseTransfersRequest;
 import dev.quorate.proto.admin.v1.PauseTransfersResponse;
@@ -57,6 +64,7 @@ import dev.quorate.proto.admin.v1.ReplayHintsRequest;
 import dev.quorate.proto.admin.v1.ReplayHintsResponse;
 import dev.quorate.proto.admin.v1.ResumeTransfersRequest;
 import dev.quorate.proto.admin.v1.ResumeTransfersResponse;
+import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
 import dev.quorate.proto.admin.v1.SplitSlotsRequest;
 import dev.quorate.proto.admin.v1.SplitSlotsResponse;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
@@ -97,7 +105,7 @@ final class FakeAdmin implements AutoCloseable {
     /** Whether plans would fill the disk of n2. */
     volatile boolean lacksRoom;
 
-    /** The next answers to GetNodeStatus. After them, the node answers as a release below level 7. */
+    /** The next answers to GetNodeStatus. After them, the node gives its usual one. */
     final Queue<GetNodeStatusResponse> statuses = new ConcurrentLinkedQueue<>();
 
     final AtomicInteger compactions = new AtomicInteger();
@@ -112,6 +120,8 @@ final class FakeAdmin implements AutoCloseable {
                     .addService(new FirstNode())
                     .addService(new Inspections())
                     .addService(new Hints())
+                    .addService(new NoLinks())
+                    .addService(new NoTls())
                     .addService(new Repairs())
                     .build()
                     .start();
@@ -141,6 +151,7 @@ final class FakeAdmin implements AutoCloseable {
                     answer,
                     GetTopologyResponse.newBuilder()
                             .setTopology(Topology.newBuilder()
+                                    .setLevel(11)
                                     .addNodes(Topology.Node.newBuilder()
                                             .setId("n1")
                                             .setAdminAddress(NOBODY))
@@ -431,6 +442,7 @@ final class FakeAdmin implements AutoCloseable {
                     answer,
                     GetClusterResponse.newBuilder()
                             .setClusterId("c0ffee")
+                            .setLevel(11)
                             .setEpoch(1)
                             .setNode("n2")
                             .setSlots(4)
@@ -521,6 +533,9 @@ final class FakeAdmin implements AutoCloseable {
                             .setCheckpointLsn(7)
                             .setMemoryTableBytes(6)
                             .setDataFileBytes(5 << 20)
+                            .setDiskUsage(
+                                    DiskUsage.newBuilder().setLiveBytes(4 << 20).setInUseBytes(5 << 20))
+                            .setFitness(NodeFitness.newBuilder().setSharePercent(100))
                             .setDiskFreeBytes(4)
                             .setDurability("sync")
                             .setPid(42)
@@ -618,6 +633,22 @@ final class FakeAdmin implements AutoCloseable {
                                     .addSiblings(FakeNode.sibling("sun", "1.1.7.2"))
                                     .addContext("1.1.7:[1-2]"))
                             .build());
+        }
+    }
+
+    private static final class NoLinks extends LinkServiceGrpc.LinkServiceImplBase {
+        @Override
+        public void listLinks(ListLinksRequest request, StreamObserver<ListLinksResponse> answer) {
+            answer.onNext(ListLinksResponse.getDefaultInstance());
+            answer.onCompleted();
+        }
+    }
+
+    private static final class NoTls extends SecurityServiceGrpc.SecurityServiceImplBase {
+        @Override
+        public void getSecurity(GetSecurityRequest request, StreamObserver<GetSecurityResponse> answer) {
+            answer.onNext(GetSecurityResponse.getDefaultInstance());
+            answer.onCompleted();
         }
     }
 }

@@ -31,7 +31,6 @@ import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.StartRepairResponse;
 import dev.quorate.proto.admin.v1.UpdateBucketResponse;
 import dev.quorate.proto.admin.v1.UpdateUserResponse;
-import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.DeleteResponse;
@@ -121,7 +120,7 @@ final class FakeBuckets implements AutoCloseable {
     /** Runs after each put of a Pipeline that has reached the store. */
     volatile Runnable afterPut = () -> {};
 
-    volatile int level = 3;
+    volatile int level = 11;
     volatile int replicas = 3;
     /** How far the cluster's time is ahead of the test's clock. */
     volatile long secondsAhead;
@@ -131,16 +130,16 @@ final class FakeBuckets implements AutoCloseable {
     /** Whether each Pipeline stream ends as that of a node which stops. */
     volatile boolean drains;
 
-    /** Runs when the settings of a bucket change, which a restore does just before it writes. */
-    volatile Runnable onUpdate = () -> {};
+    /** Runs when a write of a Pipeline arrives. */
+    volatile Runnable beforeWrite = () -> {};
 
     /** Runs when a write gets one of the {@link #writeErrors}. */
     volatile Runnable onWriteError = () -> {};
 
-    /** The messages of a Pipeline tell this lead over the time 1. With 0 they tell no time, as in release 1.1.0. */
+    /** The messages of a Pipeline tell this lead over the time 1. */
     volatile long leadMillis;
 
-    volatile int maxRecordBytes;
+    volatile int maxRecordBytes = 1 << 20;
     volatile int pageKeys = 2;
     /** Scans and queries that are answered before one fails. */
     volatile int pagesLeft = Integer.MAX_VALUE;
@@ -197,14 +196,7 @@ final class FakeBuckets implements AutoCloseable {
                 .addService(service(unary(
                         NodeServiceGrpc.getGetNodeStatusMethod(),
                         request -> GetNodeStatusResponse.getDefaultInstance())))
-                .addService(service(
-                        unary(ClusterServiceGrpc.getGetClusterMethod(), request -> cluster()),
-                        unary(
-                                ClusterServiceGrpc.getUpgradeClusterMethod(),
-                                request -> UpgradeClusterResponse.newBuilder()
-                                        .setFormerLevel(level)
-                                        .setLevel(3)
-                                        .build())))
+                .addService(service(unary(ClusterServiceGrpc.getGetClusterMethod(), request -> cluster())))
                 .addService(service(
                         unary(
                                 RepairServiceGrpc.getStartRepairMethod(),
@@ -338,7 +330,6 @@ final class FakeBuckets implements AutoCloseable {
                 }),
                 unary(BucketServiceGrpc.getUpdateBucketMethod(), request -> {
                     requests.add(request);
-                    onUpdate.run();
                     Bucket.Builder merged =
                             buckets.get(request.getName()).toBuilder().mergeSettings(request.getSettings());
                     if (request.getSettings().hasExpireAfter()) {
@@ -399,7 +390,7 @@ final class FakeBuckets implements AutoCloseable {
             public void onNext(PipelineRequest request) {
                 request.getOperationsList()
                         .forEach(operation -> answers.onNext(PipelineResponse.newBuilder()
-                                .setTimeMillis(leadMillis == 0 ? 0 : 1)
+                                .setTimeMillis(1)
                                 .setLeadMillis(leadMillis)
                                 .addOutcomes(outcome(operation))
                                 .build()));
@@ -433,6 +424,7 @@ final class FakeBuckets implements AutoCloseable {
                     case UPDATE_SET -> operation.getUpdateSet().getOptions();
                     default -> operation.getPut().getOptions();
                 });
+        beforeWrite.run();
         StatusRuntimeException error = writeErrors.poll();
         if (error != null) {
             onWriteError.run();

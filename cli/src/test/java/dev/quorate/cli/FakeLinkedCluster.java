@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 final class FakeLinkedCluster implements AutoCloseable {
     final List<Message> changes = new CopyOnWriteArrayList<>();
     final Map<String, Link> links = new ConcurrentHashMap<>();
-    final Map<String, Integer> supported = new ConcurrentHashMap<>(Map.of("n1", 2, "n2", 2));
-    volatile int level = 2;
+    final Map<String, Integer> supported = new ConcurrentHashMap<>(Map.of("n1", 12, "n2", 12));
+    volatile int level = 12;
     /** The id of a member; empty for none. */
     volatile String vacant = "";
 
@@ -111,28 +111,26 @@ final class FakeLinkedCluster implements AutoCloseable {
         return answer.build();
     }
 
-    /** A node that supports only level 1 reports no levels. */
     private GetClusterResponse cluster(String asked) {
-        boolean former = supported.get(asked) == 1;
         GetClusterResponse.Builder answer =
-                GetClusterResponse.newBuilder().setNode(asked).setName("east").setLevel(former ? 0 : level);
+                GetClusterResponse.newBuilder().setNode(asked).setName("east").setLevel(level);
         addresses.forEach((node, address) -> answer.addMembersBuilder()
                 .setId(node)
                 .setReachable(true)
                 .setVacant(node.equals(vacant))
                 .setAdminAddress(address)
                 .setPeerAddress(node + ":7401")
-                .setLevel(former ? 0 : supported.get(node)));
+                .setLevel(supported.get(node)));
         return answer.build();
     }
 
     private UpgradeClusterResponse upgrade(UpgradeClusterRequest request) {
         int former = level;
-        level = request.getValidateOnly() ? former : 2;
+        level = request.getValidateOnly() ? former : 12;
         return UpgradeClusterResponse.newBuilder()
                 .setFormerLevel(former)
-                .setLevel(2)
-                .addFeatures("links")
+                .setLevel(12)
+                .addFeatures("offers")
                 .setRingVersion(3)
                 .build();
     }

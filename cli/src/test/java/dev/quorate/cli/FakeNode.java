@@ -54,12 +54,12 @@ final class FakeNode implements AutoCloseable {
     /** Of the latest call for one key. */
     volatile Deadline deadline;
     /** Zero for a server that does not know the service which tells it. */
-    volatile int maxRecordBytes;
+    volatile int maxRecordBytes = 1 << 20;
     /** Told with the limits. */
     volatile String clusterId = "";
 
     /** Its level and buckets are told with the limits. */
-    volatile Topology topology = Topology.getDefaultInstance();
+    volatile Topology topology = Topology.newBuilder().setLevel(11).build();
 
     final List<MultiWriteRequest> multiWrites = Collections.synchronizedList(new ArrayList<>());
     /** Ends the connection of a multi write after so many outcomes in total. */
@@ -126,10 +126,6 @@ final class FakeNode implements AutoCloseable {
     private final class Limited extends TopologyServiceGrpc.TopologyServiceImplBase {
         @Override
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> answer) {
-            if (maxRecordBytes == 0) {
-                answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
-                return;
-            }
             answer.onNext(GetTopologyResponse.newBuilder()
                     .setTopology(topology.toBuilder().setClusterId(clusterId))
                     .setLimits(Limits.newBuilder().setMaxRecordBytes(maxRecordBytes))

@@ -11,6 +11,8 @@ import dev.quorate.proto.admin.v1.FinishSnapshotResponse;
 import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.HoldSnapshotRequest;
+import dev.quorate.proto.admin.v1.HoldSnapshotResponse;
 import dev.quorate.proto.admin.v1.ListSnapshotsRequest;
 import dev.quorate.proto.admin.v1.ListSnapshotsResponse;
 import dev.quorate.proto.admin.v1.ListStoredSnapshotsRequest;
@@ -28,7 +30,6 @@ import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import io.grpc.BindableService;
 import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -90,7 +91,7 @@ final class FakeSnapshotCluster implements AutoCloseable {
     private final class Topologies extends TopologyServiceGrpc.TopologyServiceImplBase {
         @Override
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> observer) {
-            Topology.Builder topology = Topology.newBuilder().setClusterId(ID).setLevel(8);
+            Topology.Builder topology = Topology.newBuilder().setClusterId(ID).setLevel(11);
             nodes.forEach(node ->
                     topology.addNodesBuilder().setId(node.id).setReachable(true).setAdminAddress(node.address()));
             reply(
@@ -139,13 +140,13 @@ final class FakeSnapshotCluster implements AutoCloseable {
 
         private final String id;
         private final MutableHandlerRegistry services = new MutableHandlerRegistry();
-        private final ServerServiceDefinition snapshots = bindService();
+
         private final Server server;
         private final int port;
 
         private Node(String id) {
             this.id = id;
-            services.addService(snapshots);
+            services.addService(this);
             server = start(FakeServers.onAnyPort().addService(new Members()).fallbackHandlerRegistry(services));
             port = server.getPort();
         }
@@ -162,8 +163,9 @@ final class FakeSnapshotCluster implements AutoCloseable {
             services.addService(service);
         }
 
-        void runFormerRelease() {
-            services.removeService(snapshots);
+        @Override
+        public void holdSnapshot(HoldSnapshotRequest request, StreamObserver<HoldSnapshotResponse> observer) {
+            reply(observer, HoldSnapshotResponse.newBuilder().setDone(true).build());
         }
 
         @Override

@@ -31,7 +31,6 @@ class GroupCommandsTest {
     @BeforeEach
     void start() throws IOException {
         node = new FakeBuckets();
-        node.level = 8;
         assertThat(kvctl("bucket create chats --separator /").exitCode()).isZero();
         List.of("a/1", "a/2", "a/3", "a/4", "a/5", "b/1").forEach(key -> node.store("chats", key, "v" + key));
         node.requests.clear();
@@ -93,19 +92,6 @@ class GroupCommandsTest {
 
         assertThat(run.exitCode()).isEqualTo(2);
         assertThat(run.err()).contains(message);
-        assertThat(node.requests).isEmpty();
-    }
-
-    @Test
-    void nodesThatWouldIgnoreTheSeparatorGetNoRequest() {
-        kvctl("backup create backup");
-        node.buckets.remove("chats");
-        node.level = 7;
-        node.requests.clear();
-
-        for (String line : List.of("bucket create s --separator /", "query a/", "backup restore backup")) {
-            assertThat(kvctl(line).err()).contains("needs cluster level 8", "kvctl cluster upgrade");
-        }
         assertThat(node.requests).isEmpty();
     }
 

@@ -27,7 +27,6 @@ class IncrementalBackupTest {
     void start() throws IOException {
         source = new FakeBuckets();
         target = new FakeBuckets();
-        source.level = 7;
         source.pageKeys = 30;
         source.add("carts");
         Bucket.Builder carts = source.buckets.get("carts").toBuilder();
@@ -56,7 +55,8 @@ class IncrementalBackupTest {
                 .doesNotContain("carts is saved");
         Run restored = restore("tue mon");
         assertThat(restored.out()).isEqualTo("5 keys written to carts, default, 1 deleted\n");
-        assertThat(restored.err()).contains("carts gets no change feed");
+        assertThat(target.buckets.get("carts").getSettings().getChanges().getSeconds())
+                .isEqualTo(3600);
         assertRestored();
     }
 
@@ -149,7 +149,6 @@ class IncrementalBackupTest {
         source.denies = true;
         create("full");
         assertThat(create("tue --since full -o json").out()).contains("\"incrementalBuckets\":[\"carts\"]");
-        target.level = 7;
         assertThat(on(target, "backup", "create", "other", "--since", "mon").err())
                 .contains("is a backup of cluster");
     }
@@ -171,8 +170,8 @@ class IncrementalBackupTest {
 
     @Test
     void aKeyThatAClientWritesDuringARestoreStaysAsItIs() {
-        target.onUpdate = () -> {
-            target.onUpdate = () -> {};
+        target.beforeWrite = () -> {
+            target.beforeWrite = () -> {};
             target.store("carts", "b", "newer");
         };
         assertThat(restore("mon").out()).contains("1 kept with other values");

@@ -21,9 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Expiry, conditions, and what operators see of level 3. */
+/** Expiry, conditions, and what operators see of the collection of tombstones. */
 class LifecycleCommandsTest {
     private static final String EXPIRY = "2040-01-02T03:04:05Z";
 
@@ -80,7 +79,7 @@ class LifecycleCommandsTest {
         node.store("default", "k", "c", latest.minusSeconds(100));
         assertThat(kvctl(line).exitCode()).isZero();
         assertThat(onlyPut().getKeptExpiry().getExpireTime().getSeconds()).isEqualTo(latest.getEpochSecond());
-        assertThat(onlyPut().getExpireAfter().getSeconds()).isBetween(secondsUntil(latest), 600L);
+        assertThat(onlyPut().hasExpireAfter()).isFalse();
     }
 
     @ParameterizedTest
@@ -117,13 +116,13 @@ class LifecycleCommandsTest {
     }
 
     @Test
-    void aCopySendsTheRemainingLifeWhichNodesRefuseRatherThanShorten() {
+    void aCopySendsATimeOfExpiryWhichNodesRefuseRatherThanShorten() {
         Instant expiry = Instant.now().plusSeconds(600);
         node.add("copy");
         node.store("default", "k", "a", expiry);
         assertThat(kvctl("bucket copy default copy").exitCode()).isZero();
         assertThat(onlyPut().hasKeptExpiry()).isFalse();
-        assertThat(onlyPut().getExpireAfter().getSeconds()).isBetween(secondsUntil(expiry), 600L);
+        assertThat(onlyPut().getExpireTime().getSeconds()).isEqualTo(expiry.getEpochSecond());
     }
 
     @ParameterizedTest
@@ -145,14 +144,7 @@ class LifecycleCommandsTest {
         node.store("default", "k", "session", expiry);
         node.store("default", "k", "other");
         kvctl("key resolve k --pick 1");
-        assertThat(lifetimes())
-                .singleElement()
-                .satisfies(seconds -> assertThat(seconds).isBetween(secondsUntil(expiry), 600L));
-    }
-
-    /** The least life that a command can have computed by now. The node and the command each round to seconds. */
-    private static long secondsUntil(Instant expiry) {
-        return expiry.getEpochSecond() - Instant.now().getEpochSecond() - 2;
+        assertThat(onlyPut().getKeptExpiry().getExpireTime().getSeconds()).isEqualTo(expiry.getEpochSecond());
     }
 
     @ParameterizedTest
@@ -175,21 +167,18 @@ class LifecycleCommandsTest {
         assertThat(node.requests).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"put k v --expires " + EXPIRY, "incr k --ttl 1s --ensure-ttl"})
-    void belowLevelEightNothingIsSentThatNodesWouldIgnore(String line) {
-        node.level = 7;
-        Run run = kvctl(line);
-        assertThat(run.exitCode()).isOne();
-        assertThat(run.err()).contains("needs cluster level 8", "NOT_BUILT");
-        assertThat(node.requests).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, a node runs an earlier release", "2, the cluster has level 2"})
-    void belowLevelThreeNothingIsSentThatNodesWouldIgnore(int level, String cause) {
-        node.level = level;
+    @Test
+    void belowTheOldestLevelNothingIsSent() {
+        node.level = 10;
         for (String line : List.of(
+                "get k",
+                "put k v",
+                "put k v --keep-ttl",
+                "del k",
+                "incr k",
+                "export",
+                "backup create backup",
+                "bucket ls",
                 "put k v --ttl 1m",
                 "mput k=v --ttl 1m",
                 "key resolve k --value v --ttl 1m",
@@ -203,10 +192,13 @@ class LifecycleCommandsTest {
                 "bucket copy default b")) {
             Run run = kvctl(line);
             assertThat(run.exitCode()).as(line).isEqualTo(1);
-            assertThat(run.err()).as(line).contains(cause, "nothing was written [NOT_BUILT]", "kvctl cluster upgrade");
+            assertThat(run.err())
+                    .as(line)
+                    .contains(
+                            "has level 10, and this kvctl needs level 11; nothing was changed [NOT_BUILT]",
+                            "kvctl cluster upgrade");
         }
         assertThat(node.requests).isEmpty();
-        assertThat(kvctl("put k v --if-absent").exitCode()).isZero();
     }
 
     @Test
@@ -295,7 +287,7 @@ class LifecycleCommandsTest {
                 .build();
         assertThat(kvctl("cluster status").err())
                 .contains(
-                        "deleted data has waited 3 h for n3, which is unreachable: start it, or run 'kvctl cluster replace n3'\n")
+                        "deleted data has waited 3 h for n3, which is unreachable: start it, or run 'kvctl cluster vacate n3'\n")
                 .contains("3 h for the link west", "'kvctl link status'");
         assertThat(kvctl("cluster status -o json").out())
                 .contains("\"collectionOverdueSeconds\":11000,\"collectionWaitsForNodes\":[\"n3\"],"
@@ -306,26 +298,21 @@ class LifecycleCommandsTest {
                 .contains("waits while the cluster is paused: run 'kvctl cluster resume'");
     }
 
-    @Test
-    void anUpgradeSaysWhatLevelThreeBrings() {
-        node.level = 2;
-        assertThat(kvctl("cluster upgrade").err())
-                .contains("tombstones", "expire", "buckets", "conditions", "kvctl scan");
-    }
-
     @ParameterizedTest
     @CsvSource({
-        "WAITING, WAITING, 5, 0, all comparisons are complete",
-        "EXCHANGING, WAITING, 6, 0, all comparisons are complete",
-        "EXCHANGING, WAITING, 5, 8, 1 comparison is not complete after 1ms",
-        "WAITING, UNREACHABLE, 4, 5, n1 cannot reach n2"
+        "WAITING, false, 5, 0, all comparisons are complete",
+        "EXCHANGING, true, 5, 8, 1 comparison is not complete after 1ms",
+        "WAITING, false, 0, 8, 1 comparison is not complete after 1ms",
+        "UNREACHABLE, true, 4, 5, n1 cannot reach n2"
     })
     void repairWaitsForAnExchangeThatBeganAfterTheCommand(
-            String before, String after, int completed, int exitCode, String message) {
+            String after, boolean pending, int completed, int exitCode, String message) {
         Peer.Builder peer = Peer.newBuilder().setNode("n2");
-        node.comparisons.add(peer.setState(before).setCompletedExchanges(4).build());
-        node.comparisons.add(
-                peer.setState(after).setCompletedExchanges(completed).build());
+        node.comparisons.add(peer.setState("WAITING").setCompletedExchanges(4).build());
+        node.comparisons.add(peer.setState(after)
+                .setRepairPending(pending)
+                .setCompletedExchanges(completed)
+                .build());
         Run run = kvctl("repair start --wait --for 1ms");
         assertThat(run.err()).contains(message);
         assertThat(run.exitCode()).isEqualTo(exitCode);

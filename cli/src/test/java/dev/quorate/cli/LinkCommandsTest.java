@@ -157,7 +157,6 @@ class LinkCommandsTest {
     @Test
     void noCommandWaitsForAVacantMember() throws InterruptedException {
         nodesReport(up(), up());
-        cluster.level = 9;
         cluster.kill("n2");
         assertThat(kvctl("link wait --for 1ms").exitCode()).isNotZero();
 

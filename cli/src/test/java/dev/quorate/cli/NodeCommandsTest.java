@@ -54,7 +54,7 @@ class NodeCommandsTest {
                         .setNext("set it"));
         answers(wrong, wrong);
         assertThat(kvctl("cluster status --wide").out())
-                .containsPattern("-2.5 s +- +clock, see below")
+                .containsPattern("-2.5 s +\\d+% +clock, see below")
                 .contains("n2: its clock is behind. Next: set it.");
 
         answers(wrong, wrong);
@@ -76,22 +76,15 @@ class NodeCommandsTest {
     }
 
     @Test
-    void clusterStatusShowsTheDataFileOfAnEarlierRelease() {
-        GetNodeStatusResponse.Builder earlier = using(100).clearDiskUsage().setDataFileBytes(7 << 20);
-        answers(earlier, earlier);
-        assertThat(kvctl("cluster status").out()).containsPattern("\\ds +7 MiB +\\S+ +-\n");
-    }
-
-    @Test
-    void bothStatusesShowTheConversionAndWarnings() {
-        GetNodeStatusResponse.Builder converting = using(100)
-                .setConversion(aQuarter().setWaitsFor("it needs 9 MiB"))
+    void bothStatusesShowTheCompactionAndWarnings() {
+        GetNodeStatusResponse.Builder compacting = using(100)
+                .setCompaction(aQuarter().setWaitsFor("it needs 9 MiB"))
                 .addStorageWarnings("too few files");
         for (String command : new String[] {"node status", "cluster status --wide"}) {
-            answers(converting, converting);
+            answers(compacting, compacting);
             assertThat(kvctl(command).out())
                     .contains("20 MiB", "100 MiB", "n2: too few files")
-                    .contains("n2 converts its records into sorted runs: 25 % of 40 MiB, waiting: it needs 9 MiB");
+                    .contains("n2 compacts its data: 25 % of 40 MiB, waiting: it needs 9 MiB");
             assertThat(kvctl(command + " -o json").out())
                     .contains(
                             "\"liveDataBytes\":20971520,\"diskInUseBytes\":104857600",
@@ -166,9 +159,8 @@ class NodeCommandsTest {
     }
 
     @Test
-    void nothingStartsWithAnUnknownNodeOrAnEarlierRelease() {
+    void nothingStartsWithAnUnknownNode() {
         assertThat(kvctl("node compact n2 n9").exitCode()).isEqualTo(2);
-        assertThat(kvctl("node compact n2").exitCode()).isEqualTo(6);
         assertThat(node.compactions).hasValue(0);
     }
 

@@ -30,7 +30,6 @@ class PrefixesTest {
     @BeforeEach
     void start() throws IOException {
         node = new FakeBuckets();
-        node.level = 8;
         assertThat(kvctl("bucket create orders --separator /").exitCode()).isZero();
         List.of("t1/a", "t1/b", "t1/c", "t10/a", "t2/a").forEach(key -> node.store("orders", key, "v"));
     }

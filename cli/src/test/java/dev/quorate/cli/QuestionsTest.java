@@ -165,7 +165,7 @@ class QuestionsTest {
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> answer) {
             GetTopologyResponse.Builder response = GetTopologyResponse.newBuilder();
             response.getTopologyBuilder()
-                    .setLevel(9)
+                    .setLevel(11)
                     .addNodesBuilder()
                     .setId("n1")
                     .setAdminAddress(endpoint())
@@ -178,7 +178,7 @@ class QuestionsTest {
     private final class GrowingCluster extends ClusterServiceGrpc.ClusterServiceImplBase {
         @Override
         public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> answer) {
-            GetClusterResponse.Builder cluster = GetClusterResponse.newBuilder().setLevel(8);
+            GetClusterResponse.Builder cluster = GetClusterResponse.newBuilder().setLevel(11);
             cluster.addMembersBuilder().setId("n1").setAdminAddress(endpoint());
             cluster.addStagedReplicasBuilder().setReplicas(3);
             reply(answer, cluster.build());

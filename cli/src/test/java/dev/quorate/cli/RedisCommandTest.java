@@ -23,8 +23,8 @@ final class RedisCommandTest {
         "--listen 0.0.0.0:0, 2, without a password",
         "--listen 0.0.0.0:0 --password-file password, 2, without TLS",
         "--listen 0.0.0.0:0 --listen-certificate gateway.pem, 2, without a password",
-        "--listen 0.0.0.0:0 --password-file password --listen-certificate gateway.pem, 1, needs cluster level 8",
-        "--listen 0.0.0.0:0 --insecure, 1, needs cluster level 8",
+        "--listen 0.0.0.0:0 --password-file password --listen-certificate gateway.pem, 1, needs level 11",
+        "--listen 0.0.0.0:0 --insecure, 1, needs level 11",
         "--listen 6379, 2, --listen must be HOST:PORT",
         "--metrics 127.0.0.1:65536, 2, --metrics must be HOST:PORT",
         "--password-file missing, 2, it does not exist",
@@ -43,6 +43,7 @@ final class RedisCommandTest {
                 authority.issueNode(List.of("localhost"), Instant.now()).pem());
         Files.writeString(folder.resolve("password"), "secret\n");
         try (FakeBuckets node = new FakeBuckets()) {
+            node.level = 10;
             Map<String, String> environment = Map.of("KVCTL_ENDPOINTS", node.endpoint());
 
             Run run = Run.of(folder, environment, "", ("redis --bucket web " + options).split(" "));

@@ -73,13 +73,6 @@ class SnapshotCommandsTest {
     }
 
     @Test
-    void aNodeOfTheFormerReleaseIsMissing() {
-        cluster.node(3).runFormerRelease();
-        assertThat(create("-o json", 0).out())
-                .contains("\"missing\":[{\"node\":\"n3\",\"problem\":\"it runs a release without snapshots\"}]");
-    }
-
-    @Test
     void tooFewPartsAreRemovedUnlessTheOperatorAcceptsThem() throws InterruptedException {
         cluster.node(1).stop();
         cluster.node(3).failsToCopy = true;
@@ -96,8 +89,8 @@ class SnapshotCommandsTest {
 
     @Test
     void failsWithoutAnyPartEvenIfUnsafe() {
-        cluster.nodes.forEach(FakeSnapshotCluster.Node::runFormerRelease);
-        assertThat(create("--unsafe", 5).err()).contains("no node has given a part", "n3: it runs a release");
+        cluster.nodes.forEach(node -> node.failsToCopy = true);
+        assertThat(create("--unsafe", 5).err()).contains("no node has given a part", "its disk is full");
     }
 
     @Test

@@ -2,6 +2,8 @@ package dev.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.core.ring.Feature;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,7 +24,7 @@ class UpgradeCommandTest {
     @BeforeEach
     void start() throws IOException {
         cluster = new FakeLinkedCluster();
-        cluster.level = 1;
+        cluster.level = 11;
     }
 
     @AfterEach
@@ -35,10 +37,10 @@ class UpgradeCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"y, 0, 2", "YES, 0, 2", "n, 6, 1", "'', 6, 1"})
+    @CsvSource({"y, 0, 12", "YES, 0, 12", "n, 6, 11", "'', 6, 11"})
     void asksOnATerminal(String typed, int exitCode, int level) {
         Run run = Run.of(folder, Map.of(), typed, true, "cluster", "upgrade", "-e", cluster.endpoint());
-        assertThat(run.err()).contains("It enables: links.", "Continue? [y/N]");
+        assertThat(run.err()).contains("It enables: offers.", "Continue? [y/N]");
         assertThat(run.exitCode()).isEqualTo(exitCode);
         assertThat(cluster.level).isEqualTo(level);
     }
@@ -46,41 +48,51 @@ class UpgradeCommandTest {
     @Test
     void needsYesInAScriptUnlessThereIsNothingToDo() {
         assertThat(kvctl("cluster upgrade").exitCode()).isEqualTo(2);
-        assertThat(cluster.level).isEqualTo(1);
+        assertThat(cluster.level).isEqualTo(11);
         assertThat(kvctl("cluster upgrade --yes -o json").out())
-                .isEqualTo("{\"formerLevel\":1,\"level\":2,\"features\":[\"links\"],\"ringVersion\":3}\n");
-        assertThat(kvctl("cluster upgrade")).isEqualTo(new Run(0, "", "the cluster has level 2 already\n"));
+                .isEqualTo("{\"formerLevel\":11,\"level\":12,\"features\":[\"offers\"],\"ringVersion\":3}\n");
+        assertThat(kvctl("cluster upgrade")).isEqualTo(new Run(0, "", "the cluster has level 12 already\n"));
     }
 
-    /** Nodes of the releases up to that level would ignore the field of the setting. */
     @ParameterizedTest
-    @ValueSource(strings = {"autoscale set --replace-after 1h", "cluster vacate n2"})
-    void dealingWithDeadNodesNeedsLevel9(String line) {
-        cluster.level = 8;
+    @ValueSource(
+            strings = {"autoscale set --replace-after 1h", "cluster vacate n2", "link add west --at w1", "user ls"})
+    void otherCommandsNeedTheOldestLevel(String line) {
+        cluster.level = Feature.OLDEST_LEVEL - 1;
         Run run = kvctl(line);
         assertThat(run.exitCode()).isOne();
-        assertThat(run.err()).contains("needs cluster level 9", "kvctl cluster upgrade");
+        assertThat(run.err())
+                .contains("has level " + cluster.level, "needs level " + Feature.OLDEST_LEVEL, "kvctl cluster upgrade");
+        assertThat(cluster.changes).isEmpty();
+    }
+
+    @Test
+    void theLatestLevelIsThatOfTheNodes() {
+        assertThat(Levels.LATEST_LEVEL).isEqualTo(Feature.LATEST_LEVEL);
+    }
+
+    @Test
+    void statusAndUpgradeWorkBelowIt() {
+        cluster.level = 10;
+        cluster.supported.putAll(Map.of("n1", 10, "n2", 10));
+        assertThat(kvctl("cluster status").err())
+                .contains("slots, level 10", "need level 11; install Quorate 1.4.0 on all nodes");
+        cluster.supported.putAll(Map.of("n1", 11, "n2", 11));
+        assertThat(kvctl("cluster status").err())
+                .contains("all nodes support level 11")
+                .doesNotContain("install");
+        assertThat(kvctl("cluster upgrade --yes").exitCode()).isZero();
     }
 
     @Test
     void statusRemindsOnlyWhileAnUpgradeIsUnfinished() {
-        cluster.supported.putAll(Map.of("n1", 1, "n2", 1));
-        assertThat(kvctl("cluster status").err()).contains("level 1").doesNotContain("upgrade");
-        cluster.supported.put("n2", 2);
-        assertThat(kvctl("cluster status").err()).contains("level 2 waits for n1 (");
-        cluster.supported.put("n1", 2);
-        assertThat(kvctl("cluster status").err()).contains("all nodes support level 2", "kvctl cluster upgrade");
-        cluster.level = 2;
-        assertThat(kvctl("cluster status").err()).contains("level 2").doesNotContain("upgrade");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"cluster upgrade --yes", "link add west --at w1", "link remove west"})
-    void namesANodeOfAnEarlierRelease(String line) {
-        cluster.supported.put("n1", 1);
-        Run run = kvctl(line);
-        assertThat(run.exitCode()).isEqualTo(6);
-        assertThat(run.err()).contains("n1 runs an earlier release");
-        assertThat(cluster.changes).isEmpty();
+        cluster.supported.putAll(Map.of("n1", 11, "n2", 11));
+        assertThat(kvctl("cluster status").err()).contains("level 11").doesNotContain("upgrade");
+        cluster.supported.put("n2", 12);
+        assertThat(kvctl("cluster status").err()).contains("level 12 waits for n1 (");
+        cluster.supported.put("n1", 12);
+        assertThat(kvctl("cluster status").err()).contains("all nodes support level 12", "kvctl cluster upgrade");
+        cluster.level = 12;
+        assertThat(kvctl("cluster status").err()).contains("level 12").doesNotContain("upgrade");
     }
 }

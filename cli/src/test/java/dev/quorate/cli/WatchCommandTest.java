@@ -27,7 +27,6 @@ class WatchCommandTest {
     @BeforeEach
     void start() throws IOException {
         node = new FakeBuckets();
-        node.level = 7;
         cursor = folder.resolve("cursor");
         List.of("a", "b", "c").forEach(key -> node.store("carts", key, "old"));
     }
@@ -114,7 +113,7 @@ class WatchCommandTest {
     @Test
     void aMissingFeedOrLevelNamesTheNextStep() {
         assertThat(on(node, "watch").err()).contains("default --changes 3d");
-        node.level = 6;
+        node.level = 10;
         assertThat(watch("").err()).contains("cluster upgrade");
     }
 

@@ -34,11 +34,11 @@ public final class AutoscaleSetCommand extends KvctlCommand {
         UpdateAutoscaleRequest request = UpdateAutoscaleRequest.newBuilder()
                 .setSettings(settings.toMessage())
                 .build();
-        AutoscaleSettings now = AdminConnection.once(options(), admin -> {
-            settings.requireLevel(admin.topology());
-            return admin.change(stubs -> stubs.autoscale().updateAutoscale(request), "see 'kvctl autoscale status'")
-                    .getSettings();
-        });
+        AutoscaleSettings now = AdminConnection.once(
+                options(),
+                admin -> admin.change(
+                                stubs -> stubs.autoscale().updateAutoscale(request), "see 'kvctl autoscale status'")
+                        .getSettings());
         if (options().json()) {
             printJson(SettingsText.json(now));
         } else {

@@ -2,7 +2,6 @@ package dev.quorate.cli.autoscale;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -33,7 +32,6 @@ public final class AutoscaleStatusCommand extends KvctlCommand {
         GetAutoscaleResponse decision;
         List<Member> members;
         try (AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireScaling(admin.topology());
             decision = admin.call(Stubs::getAutoscale);
             members = admin.call(Stubs::getCluster).getMembersList().stream()
                     .filter(member -> !isGone(member))

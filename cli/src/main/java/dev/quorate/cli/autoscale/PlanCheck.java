@@ -12,8 +12,6 @@ import java.util.TreeMap;
 
 /** Compares a plan with the observation that led to it. A plan has all staged changes, and the cluster may have changed since then. Pure. */
 final class PlanCheck {
-    private static final double FULLEST_DISK = 0.85;
-
     private PlanCheck() {}
 
     /** Why the plan must not be committed; empty if it may. */
@@ -43,27 +41,9 @@ final class PlanCheck {
                 return Optional.of("the plan would give slots to " + node.getId() + " too");
             }
         }
-        List<GetPlanResponse.Overfill> overfills =
-                plan.getChecksDisks() ? plan.getOverfillsList() : overfillsOfFormerRelease(plan, seen);
-        return overfills.stream()
+        return plan.getOverfillsList().stream()
                 .findFirst()
                 .map(full -> full.getNode() + " would hold " + Quantities.bytes(full.getPeakBytes())
                         + ", more than 85 % of its " + Quantities.bytes(full.getDiskBytes()));
-    }
-
-    /** A node of release 1.1.0 or earlier would commit any plan. */
-    private static List<GetPlanResponse.Overfill> overfillsOfFormerRelease(
-            GetPlanResponse plan, Map<String, Member> members) {
-        return plan.getNodesList().stream()
-                .filter(node -> node.getSlotsIn() > 0)
-                .map(node -> GetPlanResponse.Overfill.newBuilder()
-                        .setNode(node.getId())
-                        .setPeakBytes(node.getPeakBytes())
-                        .setDiskBytes(members.getOrDefault(node.getId(), Member.getDefaultInstance())
-                                .getWork()
-                                .getDiskBytes())
-                        .build())
-                .filter(node -> node.getDiskBytes() > 0 && node.getPeakBytes() > FULLEST_DISK * node.getDiskBytes())
-                .toList();
     }
 }

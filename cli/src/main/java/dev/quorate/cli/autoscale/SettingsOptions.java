@@ -1,11 +1,9 @@
 package dev.quorate.cli.autoscale;
 
 import com.google.protobuf.Timestamp;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.proto.admin.v1.AutoscaleSettings;
-import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -86,14 +84,6 @@ public final class SettingsOptions {
     public boolean needController() {
         return Stream.of(least, most, capacity, target, joinAfter, leaveAfter, atLeast, reservedFor)
                 .anyMatch(Objects::nonNull);
-    }
-
-    /** Call it before the request, since nodes of earlier releases ignore the settings that they do not know. */
-    public void requireLevel(Topology topology) {
-        Levels.requireScaling(topology);
-        if (replaceAfter != null && !replaceAfter.isZero()) {
-            Levels.requireVacancies(topology, "--replace-after");
-        }
     }
 
     /** Only the given options are present in it. */

@@ -4,7 +4,6 @@ import com.google.protobuf.Timestamp;
 import dev.quorate.cli.bulk.TornTransactions;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -199,19 +198,13 @@ final class BackupCreateCommand extends KvctlCommand {
                 new ClusterConnection(endpoints, options().timeout())) {
             topology = cluster.topology();
         }
-        Levels.requireLifecycle(topology, "backup create");
         if (parent != null) {
             requireParent(parent, topology);
         }
         Catalog catalog = Catalog.read(endpoints, options().timeout());
         List<Bucket> buckets = selection.of(catalog.buckets());
-        TornTransactions.note("a backup", topology, buckets.stream().map(Bucket::getType))
-                .ifPresent(this::say);
+        TornTransactions.note("a backup", buckets.stream().map(Bucket::getType)).ifPresent(this::say);
         for (Bucket bucket : buckets) {
-            if (bucket.getCompressed() && bucket.getDictionary().isEmpty()) {
-                say("warning: the backup has the values of " + bucket.getName()
-                        + ", but not its dictionary, because the node runs an earlier release");
-            }
             BucketSettings settings = bucket.getSettings();
             if (!allReplicas && settings.getR() + settings.getW() <= bucket.getN()) {
                 say("warning: the backup may miss acknowledged writes to " + bucket.getName() + ": R=" + settings.getR()
@@ -236,18 +229,16 @@ final class BackupCreateCommand extends KvctlCommand {
             fresh.setParentId(parent.manifest().getId())
                     .setParentFolder(String.valueOf(parent.folder().normalize().getFileName()));
         }
-        if (Levels.allowRunsAndChanges(topology)) {
-            try (RotatingConnection cluster =
-                    new RotatingConnection(endpoints, options().timeout(), pace)) {
-                fresh.addAllFeeds(new FeedBackup(cluster, allowMissingNodes, this::say)
-                        .begin(fresh.build(), parent == null ? null : parent.manifest()));
-            }
+
+        try (RotatingConnection cluster =
+                new RotatingConnection(endpoints, options().timeout(), pace)) {
+            fresh.addAllFeeds(new FeedBackup(cluster, allowMissingNodes, this::say)
+                    .begin(fresh.build(), parent == null ? null : parent.manifest()));
         }
         return fresh.build();
     }
 
     private static void requireParent(Backup parent, Topology topology) {
-        Levels.requireRunsAndChanges(topology, "backup create --since");
         if (!parent.manifest().getClusterId().equals(topology.getClusterId())) {
             throw CommandFailure.precondition(
                     parent.folder() + " is a backup of cluster "

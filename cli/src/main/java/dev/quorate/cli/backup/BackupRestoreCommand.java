@@ -12,7 +12,6 @@ import dev.quorate.cli.bulk.TornTransactions;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.Stubs;
@@ -115,16 +114,10 @@ final class BackupRestoreCommand extends KvctlCommand {
         ZstdLibrary.load(terminal());
         List<Endpoint> endpoints = Endpoint.of(options());
         try (AdminConnection admin = AdminConnection.of(endpoints, options().timeout())) {
-            Levels.requireLifecycle(admin.topology(), "backup restore");
-            if (keepSettings) {
-                // Earlier nodes would give a bucket's default expiry to values that have none.
-                Levels.requireRunsAndChanges(admin.topology(), "--keep-settings");
-            }
             chooseTargets(backup.manifest(), BucketChanges.list(admin));
-            targets.values().forEach(target -> target.requireType(admin.topology()));
+            targets.values().forEach(RestoreTarget::requireType);
             TornTransactions.note(
                             "a backup",
-                            admin.topology(),
                             targets.values().stream()
                                     .map(target -> target.saved().getType()))
                     .ifPresent(this::say);
@@ -311,13 +304,10 @@ final class BackupRestoreCommand extends KvctlCommand {
         List<String> added = new ArrayList<>();
         for (User user : manifest.getUsersList()) {
             if (user.getName().equals(Catalog.ANONYMOUS)) {
-                if (Levels.allowUsers(admin.topology()) && !present.contains(Catalog.ANONYMOUS)) {
+                if (!present.contains(Catalog.ANONYMOUS)) {
                     say(
                             "the user anonymous was not restored: this cluster goes on refusing requests without credentials");
                 }
-            } else if (!Levels.allowUsers(admin.topology())) {
-                throw CommandFailure.precondition(
-                        "the keys are restored, but users need 'kvctl cluster upgrade' first, or --no-users", null);
             } else if (present.contains(user.getName())) {
                 say("the user " + user.getName() + " exists, and keeps its rights and tokens");
             } else {

@@ -3,7 +3,6 @@ package dev.quorate.cli.backup;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -66,9 +65,7 @@ record Catalog(
     }
 
     static List<User> users(AdminConnection admin) {
-        return Levels.allowUsers(admin.topology())
-                ? admin.call(Stubs::listUsers).getUsersList()
-                : List.of();
+        return admin.call(Stubs::listUsers).getUsersList();
     }
 
     static User put(AdminConnection admin, User user) {

@@ -38,7 +38,7 @@ final class Demands {
     }
 
     void requireWithin(Limits limits) {
-        if (limits.getMaxRecordBytes() != 0 && largestRecordBytes.get() > limits.getMaxRecordBytes()) {
+        if (largestRecordBytes.get() > limits.getMaxRecordBytes()) {
             throw CommandFailure.precondition(
                     "the backup has a key and value of " + largestRecordBytes
                             + " bytes, and this cluster takes at most " + limits.getMaxRecordBytes()

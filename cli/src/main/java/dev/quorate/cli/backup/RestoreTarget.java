@@ -7,7 +7,6 @@ import dev.quorate.cli.bulk.BulkTarget;
 import dev.quorate.cli.bulk.OtherValues;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -28,8 +27,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One bucket of a backup and the bucket that it goes into. Unless that keeps its settings, it has no default expiry while it is filled: nodes of earlier
- * releases would give it to the values that have none.
+ * One bucket of a backup and the bucket that it goes into.
  *
  * @param saved as in the backup
  * @param present null if the cluster has no bucket of this name
@@ -86,13 +84,7 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         return TypeName.of(saved.getType());
     }
 
-    void requireType(Topology topology) {
-        if (type() != TypeName.siblings) {
-            Levels.requireTypes(topology, "the " + type() + " bucket " + name);
-        }
-        if (!saved.getSeparator().isEmpty()) {
-            Levels.requireGroups(topology, "the separator of the bucket " + name);
-        }
+    void requireType() {
         if (present == null) {
             return;
         }
@@ -172,14 +164,10 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
                             ? "it exists without a dictionary"
                             : saved.getDictionary().isEmpty()
                                     ? "the backup lacks its dictionary"
-                                    : "the cluster has no room for its dictionary, or needs 'kvctl cluster upgrade'"));
+                                    : "the cluster has no room for its dictionary"));
         }
         if (keepSettings && present != null) {
             return bucket;
-        }
-        if (settings.hasChanges() && !Levels.allowRunsAndChanges(admin.topology())) {
-            settings.clearChanges();
-            messages.accept(name + " gets no change feed, because the cluster needs 'kvctl cluster upgrade' for that");
         }
         BucketSettings.Builder last = bucket.getSettings().toBuilder().mergeFrom(settings.build());
         // Only a backup by an administrator has all settings, and then says also that there is no default expiry.
@@ -200,10 +188,6 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
                     + ". To undo that after the restore: kvctl bucket set " + name + " " + change.undoOptions()
                     + ". A restore with --keep-settings changes none");
         }
-        if (before.getSettings().getExpireAfter().getSeconds() > 0
-                && after.getSettings().getExpireAfter().getSeconds() > 0) {
-            messages.accept(name + " has no default TTL until the restore has ended");
-        }
     }
 
     /** A local bucket is local from the start, so that no key leaves the cluster. */
@@ -220,7 +204,7 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         if (saved.getSettings().getLocal()) {
             wanted.getSettingsBuilder().setLocal(true);
         }
-        if (!saved.getDictionary().isEmpty() && Levels.allowCatalogs(admin.topology())) {
+        if (!saved.getDictionary().isEmpty()) {
             try {
                 return BucketChanges.create(admin, wanted.build());
             } catch (CommandFailure refused) {
@@ -233,17 +217,21 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         return BucketChanges.create(admin, wanted.clearDictionary().build());
     }
 
-    /** @param bucket from {@link #prepare} */
+    /**
+     * Returns when all reachable nodes know the bucket, and the W with which it is filled.
+     *
+     * @param bucket from {@link #prepare}
+     */
     static void open(AdminConnection admin, Bucket bucket, Duration patience) throws InterruptedException {
-        BucketSettings.Builder filling =
-                BucketSettings.newBuilder().setExpireAfter(com.google.protobuf.Duration.getDefaultInstance());
-        int majority = bucket.getN() / 2 + 1;
-        // The R that the bucket gets at the end may count on it.
-        if (bucket.getSettings().getW() > majority) {
-            filling.setW(bucket.getSettings().getW());
-        }
-        List<String> late = BucketChanges.awaitNodes(
-                admin, BucketChanges.update(admin, bucket.getName(), filling.build()), patience);
+        int w = bucket.getSettings().getW();
+        // The R that the bucket gets at the end may count on a W above a majority.
+        Bucket filled = w > bucket.getN() / 2 + 1
+                ? BucketChanges.update(
+                        admin,
+                        bucket.getName(),
+                        BucketSettings.newBuilder().setW(w).build())
+                : BucketChanges.named(admin, bucket.getName());
+        List<String> late = BucketChanges.awaitNodes(admin, filled, patience);
         if (!late.isEmpty()) {
             throw new CommandFailure(
                     ExitCode.UNAVAILABLE,

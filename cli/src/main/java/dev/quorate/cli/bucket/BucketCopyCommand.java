@@ -14,7 +14,6 @@ import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.TimedTopology;
@@ -174,8 +173,7 @@ final class BucketCopyCommand extends KvctlCommand {
             ByteString beginning = beginning(sourceCluster.topology());
             OtherValues policy = undelete ? OtherValues.FILL : overwrite ? OtherValues.OVERWRITE : OtherValues.KEEP;
             BulkBucket copy = new BulkBucket(prepare(sourceCluster, targetCluster, targetNodes));
-            PageCopier copier = new PageCopier(
-                    writer, BulkTarget.ofCopy(targetCluster, copy, policy), targetCluster.topology(), tally);
+            PageCopier copier = new PageCopier(writer, BulkTarget.ofCopy(targetCluster, copy, policy), tally);
             // If FROM is not listed, the scan's error says why.
             Topology.Bucket original = Objects.requireNonNullElse(
                     sourceCluster.bucket(from),
@@ -243,13 +241,12 @@ final class BucketCopyCommand extends KvctlCommand {
             throws InterruptedException {
         Topology source = sourceCluster.topology();
         Topology target = targetCluster.topology();
-        Levels.requireLifecycle(source, "bucket copy");
         CommandFailure.require(
                 !from.equals(to) || !source.getClusterId().equals(target.getClusterId()),
                 "FROM and TO are the same bucket of the same cluster; nothing was written");
         Topology.Bucket original = sourceCluster.bucket(from);
         Topology.Bucket copy = targetCluster.bucket(to);
-        TornTransactions.note("a copy", source, Stream.ofNullable(original).map(Topology.Bucket::getType))
+        TornTransactions.note("a copy", Stream.ofNullable(original).map(Topology.Bucket::getType))
                 .ifPresent(this::say);
         ByteString originalSeparator = original == null ? ByteString.EMPTY : original.getSeparator();
         ByteString wantedSeparator = separator == null
@@ -259,10 +256,6 @@ final class BucketCopyCommand extends KvctlCommand {
                         : Separator.parse(separator).bytes();
         if (original != null && copy != null && !copy.getSeparator().equals(wantedSeparator)) {
             noteOtherSeparator(copy, wantedSeparator);
-        }
-        if (undelete) {
-            // Earlier nodes would give the default expiry to values that have none.
-            Levels.requireRunsAndChanges(target, "--undelete");
         }
         TypeName type = original == null ? TypeName.siblings : TypeName.of(original.getType());
         // After an undelete, clients stay with TO, whose versions only have to rise above its own.
@@ -315,7 +308,6 @@ final class BucketCopyCommand extends KvctlCommand {
         if (copy == null) {
             try (AdminConnection admin =
                     AdminConnection.of(targetNodes, options().timeout())) {
-                Levels.requireTypes(admin.topology(), "a linearizable bucket");
                 Bucket wanted = Bucket.newBuilder()
                         .setName(to)
                         .setType(TypeName.linearizable.type())

@@ -3,7 +3,6 @@ package dev.quorate.cli.bucket;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -112,10 +111,6 @@ final class BucketCreateCommand extends KvctlCommand {
             wanted.setDictionary(dictionary(terminal().workingDirectory().resolve(dictionaryFile)));
         }
         try (AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireLifecycle(admin.topology(), "bucket create");
-            if (type != TypeName.siblings) {
-                Levels.requireTypes(admin.topology(), "--type " + type);
-            }
 
             Bucket bucket = BucketChanges.create(admin, wanted.build());
             List<String> late =

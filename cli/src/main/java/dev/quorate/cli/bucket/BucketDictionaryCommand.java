@@ -30,11 +30,7 @@ final class BucketDictionaryCommand extends KvctlCommand {
         NewFile file = Objects.requireNonNull(NewFile.named(out, terminal()));
         Bucket bucket = BucketChanges.named(AdminConnection.once(options(), BucketChanges::listWithDictionaries), name);
         if (bucket.getDictionary().isEmpty()) {
-            throw bucket.getCompressed()
-                    ? CommandFailure.precondition(
-                            "the node runs an earlier release, which sends no dictionaries; nothing was written",
-                            "copy bucket-" + bucket.getId() + ".zdict from its data directory")
-                    : new CommandFailure(ExitCode.NOT_FOUND, name + " has no dictionary; nothing was written", null);
+            throw new CommandFailure(ExitCode.NOT_FOUND, name + " has no dictionary; nothing was written", null);
         }
         file.writeSecret(bucket.getDictionary().toByteArray());
         wrote(file);

@@ -5,7 +5,6 @@ import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -48,7 +47,6 @@ final class BucketDropCommand extends KvctlCommand {
     protected ExitCode run() throws IOException {
         CommandFailure.require(!name.equals("default"), "the bucket 'default' cannot be dropped");
         try (AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireLifecycle(admin.topology(), "bucket drop");
             Bucket bucket = BucketChanges.named(admin, name);
             List<String> links = BucketChanges.links(admin);
             BucketSize size;

@@ -3,7 +3,6 @@ package dev.quorate.cli.bucket;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -21,10 +20,6 @@ final class BucketLsCommand extends KvctlCommand {
     protected ExitCode run() {
         List<Bucket> buckets;
         try (AdminConnection admin = AdminConnection.of(options())) {
-            // Nodes of this release list buckets at every level; earlier ones would report an unknown service.
-            if (admin.topology().getLevel() == 0) {
-                Levels.requireLifecycle(admin.topology(), "bucket ls");
-            }
             buckets = BucketChanges.list(admin);
         }
         if (options().json()) {

@@ -3,7 +3,6 @@ package dev.quorate.cli.bucket;
 import dev.quorate.cli.cluster.StageReplicasCommand;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
@@ -68,7 +67,6 @@ final class BucketSetCommand extends StageReplicasCommand {
         Bucket before;
         Bucket after;
         try (AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireLifecycle(admin.topology(), "bucket set");
             before = BucketChanges.named(admin, name);
             confirmShorterFeed(before.getSettings(), changes);
             after = BucketChanges.update(admin, name, changes);

@@ -6,15 +6,9 @@ import dev.quorate.cli.bulk.BulkWriter;
 import dev.quorate.cli.bulk.CopyTally;
 import dev.quorate.cli.bulk.RowListener;
 import dev.quorate.cli.bulk.RowListener.Result;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.rows.Row;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.kv.v1.ScanResponse;
-import dev.quorate.proto.kv.v1.Sibling;
-import dev.quorate.proto.kv.v1.Topology;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,14 +18,12 @@ import java.util.Set;
 final class PageCopier implements RowListener {
     private final BulkWriter writer;
     private final BulkTarget target;
-    private final Topology targetTopology;
     private final CopyTally tally;
     private final Set<ByteString> partial = new HashSet<>();
 
-    PageCopier(BulkWriter writer, BulkTarget target, Topology targetTopology, CopyTally tally) {
+    PageCopier(BulkWriter writer, BulkTarget target, CopyTally tally) {
         this.writer = writer;
         this.target = target;
-        this.targetTopology = targetTopology;
         this.tally = tally;
     }
 
@@ -40,25 +32,12 @@ final class PageCopier implements RowListener {
         List<Row> rows = new ArrayList<>();
         partial.clear();
         for (ScanResponse.Entry entry : page) {
-            requireExpiry(entry);
             rows.add(new Row(origin, "", null, entry.getKey(), entry.getSiblingsList()));
             if (entry.getPartial()) {
                 partial.add(entry.getKey());
             }
         }
         writer.store(cluster, target, rows, this);
-    }
-
-    /** Nodes of earlier releases would keep the value for ever. */
-    private void requireExpiry(ScanResponse.Entry entry) {
-        if (!Levels.allowLifecycle(targetTopology)
-                && entry.getSiblingsList().stream().anyMatch(Sibling::hasExpireTime)) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    new Key(entry.getKey()) + " expires, which needs level 3 in the target cluster; the copy"
-                            + " stopped before this key [NOT_BUILT]",
-                    "run 'kvctl cluster upgrade' in the target cluster");
-        }
     }
 
     @Override

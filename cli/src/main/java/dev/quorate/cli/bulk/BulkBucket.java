@@ -61,9 +61,8 @@ public final class BulkBucket {
         return type != TypeName.siblings && type != TypeName.set;
     }
 
-    /** Nodes of earlier releases do not tell. */
-    boolean mayExpireByDefault() {
-        return !bucket.hasExpiresByDefault() || bucket.getExpiresByDefault();
+    boolean expiresByDefault() {
+        return bucket.getExpiresByDefault();
     }
 
     /** The read before a write. */
@@ -71,8 +70,8 @@ public final class BulkBucket {
         if (type == TypeName.linearizable) {
             return ReadOptions.getDefaultInstance();
         }
-        // Below level 12, two puts of a counter add up unless one has seen the other. So a read must find even the put
-        // that failed on all owners but one.
+        // Without Feature.COUNTER_BASES, two puts of a counter add up unless one has seen the other. So a read must
+        // find even the put that failed on all owners but one.
         ReadOptions.Builder options = reads == ReadBack.ALL_OWNERS || type == TypeName.counter
                 ? ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL)
                 : reading(Math.max(bucket.getR(), bucket.getW()));

@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import dev.quorate.cli.bulk.Tally.Outcome;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.TimedTopology;
@@ -41,7 +40,6 @@ public final class BulkDelete {
         try (ClusterConnection first = new ClusterConnection(endpoints, options.timeout())) {
             topology = TimedTopology.of(first);
         }
-        Levels.requireLifecycle(topology.topology(), "deleting many keys");
         BulkBucket bucket = BulkBucket.named(topology.topology(), name, "list the buckets: kvctl bucket ls");
         if (selection.isRange() && bucket.separator() == null) {
             throw CommandFailure.usage(

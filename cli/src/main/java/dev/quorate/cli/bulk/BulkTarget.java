@@ -8,9 +8,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A bucket that one command writes, with the rules of that command. Its factories are the only place where imports, copies and restores differ. */
 public final class BulkTarget {
-    /** A remaining life counts from its write, so a copy's expiry differs from the original's by the delay and by the clocks. */
-    private static final long SLACK_OF_LIFE_MILLIS = 60_000;
-
     private final TimedTopology cluster;
     private final BulkBucket bucket;
     private final OtherValues policy;
@@ -24,15 +21,13 @@ public final class BulkTarget {
             OtherValues policy,
             CopyWrites.LongLife longLife,
             boolean permanent) {
-        boolean exact = Levels.allowExactExpiry(cluster.topology());
         this.cluster = cluster;
         this.bucket = bucket;
         this.policy = policy;
-        this.writes = new CopyWrites(bucket, longLife, permanent, exact);
+        this.writes = new CopyWrites(bucket, longLife, permanent);
         this.comparison = new Comparison(
-                exact && bucket.type() == TypeName.linearizable ? 1 : 1000,
-                !exact && longLife == CopyWrites.LongLife.REFUSED ? SLACK_OF_LIFE_MILLIS : 0,
-                policy == OtherValues.KEEP && !permanent && bucket.mayExpireByDefault());
+                bucket.type() == TypeName.linearizable ? 1 : 1000,
+                policy == OtherValues.KEEP && !permanent && bucket.expiresByDefault());
     }
 
     /** For imports, and for deletes of many keys. */

@@ -13,10 +13,9 @@ import java.util.Map;
  * Decides whether a key equals its row, for all commands and bucket types.
  *
  * @param stepMillis to which the bucket rounds an expiry up
- * @param slackMillis by which a stored expiry may differ, because it was sent as a remaining life
  * @param acceptsDefault whether any expiry equals none, because the bucket gives one to the values that have none
  */
-record Comparison(long stepMillis, long slackMillis, boolean acceptsDefault) {
+record Comparison(long stepMillis, boolean acceptsDefault) {
     private static final long NEVER = Long.MAX_VALUE;
 
     /** By their bytes; of equal values, the one that lives longest. */
@@ -70,7 +69,7 @@ record Comparison(long stepMillis, long slackMillis, boolean acceptsDefault) {
         Map<ByteString, Sibling> wanted = living(row, now);
         return shown(row, held, now).stream().allMatch(value -> {
             Sibling original = wanted.get(value.getValue());
-            return original != null && endMillis(value) - slackMillis <= storedEnd(original);
+            return original != null && endMillis(value) <= storedEnd(original);
         });
     }
 
@@ -84,7 +83,7 @@ record Comparison(long stepMillis, long slackMillis, boolean acceptsDefault) {
 
     private boolean endsAlike(Sibling original, Sibling stored) {
         return original.hasExpireTime()
-                ? Math.abs(storedEnd(original) - endMillis(stored)) <= slackMillis
+                ? storedEnd(original) == endMillis(stored)
                 : !stored.hasExpireTime() || acceptsDefault;
     }
 

@@ -1,7 +1,6 @@
 package dev.quorate.cli.bulk;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.DeleteRequest;
@@ -24,15 +23,14 @@ import java.util.Map;
  * The writes that give a key the values of its row, in a bucket of one type.
  *
  * @param permanent whether a value without an expiry stays without one; otherwise it gets the bucket's default TTL
- * @param namesTimes whether the cluster's level lets a write name the time of its expiry, and that of each item
  */
-record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boolean namesTimes) {
+record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent) {
 
     /** What nodes do with a value that would exceed the bucket's longest life. */
     enum LongLife {
-        /** They cut its life without an error. All other expiries are exact. */
+        /** They cut its life without an error. */
         CUT,
-        /** They refuse it. Without {@code namesTimes}, expiries are sent as remaining lives, and are not exact. */
+        /** They refuse it. */
         REFUSED
     }
 
@@ -42,7 +40,7 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
      * @param wanted by their bytes; none deletes the key
      * @param held what the read before has found
      */
-    List<Write> of(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
+    List<Write> of(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held) {
         if (wanted.isEmpty()) {
             return List.of(Write.newBuilder()
                     .setDelete(DeleteRequest.newBuilder()
@@ -52,14 +50,11 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
                             .setOptions(bucket.writeOptions()))
                     .build());
         }
-        Map<ByteString, Sibling> values = new LinkedHashMap<>(wanted);
-        values.replaceAll((bytes, value) -> rounded(value));
         if (bucket.type() == TypeName.set) {
-            return setUpdates(key, values, held, now);
+            return setUpdates(key, wanted, held);
         }
-        return values.values().stream()
-                .map(value ->
-                        Write.newBuilder().setPut(put(key, value, held, now)).build())
+        return wanted.values().stream()
+                .map(value -> Write.newBuilder().setPut(put(key, value, held)).build())
                 .toList();
     }
 
@@ -69,31 +64,18 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
     }
 
     /** A put that needs no read, because the owners refuse it if the key has a value. */
-    Write creation(ByteString key, Sibling value, Instant now) {
-        PutRequest.Builder put = put(key, rounded(value), GetResponse.getDefaultInstance(), now);
-        put.getOptionsBuilder().clearAttempt().setIfAbsent(true);
+    Write creation(ByteString key, Sibling value) {
+        PutRequest.Builder put = put(key, value, GetResponse.getDefaultInstance());
+        put.getOptionsBuilder().setIfAbsent(true);
         return Write.newBuilder().setPut(put).build();
     }
 
-    /** Below level 8 no bucket keeps milliseconds, and nodes of release 1.0.0 would cut them off where others round up. */
-    private Sibling rounded(Sibling value) {
-        return namesTimes || !value.hasExpireTime()
-                ? value
-                : value.toBuilder()
-                        .setExpireTime(Timestamp.newBuilder().setSeconds(Lifetimes.endSeconds(value)))
-                        .build();
-    }
-
-    private PutRequest.Builder put(ByteString key, Sibling value, GetResponse held, Instant now) {
+    private PutRequest.Builder put(ByteString key, Sibling value, GetResponse held) {
         // A compare-and-set with a kept expiry would leave such a key its later one.
         boolean shortens = bucket.type() == TypeName.linearizable
                 && held.getSiblingsList().stream()
                         .anyMatch(present -> present.hasExpireTime() && Comparison.endsLater(present, value));
-        WriteOptions.Builder options = options(value, shortens, now);
-        if (held.getContext().isEmpty() && bucket.type() != TypeName.counter) {
-            // Earlier releases give no context for an absent key. A later attempt never replaces a sibling.
-            options.setAttempt(2);
-        }
+        WriteOptions.Builder options = options(value, shortens);
         return PutRequest.newBuilder()
                 .setBucket(bucket.name())
                 .setKey(key)
@@ -103,18 +85,17 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
     }
 
     /**
-     * Each write logs and replicates the whole set, so there are as few as possible: one for the items that expire, and one for the others. Without {@code
-     * namesTimes} it takes one for each expiry.
+     * Each write logs and replicates the whole set, so there are as few as possible: one for the items that expire, and one for the others.
      */
-    private List<Write> setUpdates(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
+    private List<Write> setUpdates(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held) {
         Map<ByteString, Sibling> present = Comparison.living(held.getSiblingsList(), Instant.EPOCH);
         List<ByteString> others = present.keySet().stream()
                 .filter(item -> !wanted.containsKey(item))
                 .toList();
-        Map<Long, List<Sibling>> groups = new LinkedHashMap<>();
+        Map<Boolean, List<Sibling>> groups = new LinkedHashMap<>();
         for (Sibling item : wanted.values()) {
-            long group = namesTimes && item.hasExpireTime() ? 0 : Lifetimes.endSeconds(item);
-            groups.computeIfAbsent(group, unused -> new ArrayList<>()).add(item);
+            groups.computeIfAbsent(item.hasExpireTime(), unused -> new ArrayList<>())
+                    .add(item);
         }
         List<Write> writes = new ArrayList<>();
         for (List<Sibling> items : groups.values()) {
@@ -124,10 +105,10 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
                     .setBucket(bucket.name())
                     .setKey(key)
                     .addAllRemove(others)
-                    .setOptions(options(last, false, now));
+                    .setOptions(options(last, false));
             for (Sibling item : items) {
                 update.addAdd(item.getValue());
-                if (namesTimes && item.hasExpireTime()) {
+                if (item.hasExpireTime()) {
                     update.addAddExpireTimes(item.getExpireTime());
                 }
                 if (Comparison.endsLater(present.getOrDefault(item.getValue(), item), item)) {
@@ -141,18 +122,16 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
         return writes;
     }
 
-    private WriteOptions.Builder options(Sibling value, boolean shortens, Instant now) {
+    private WriteOptions.Builder options(Sibling value, boolean shortens) {
         WriteOptions.Builder options = bucket.writeOptions().toBuilder();
         if (!value.hasExpireTime()) {
             return permanent ? options.setKeptExpiry(KeptExpiry.getDefaultInstance()) : options;
         }
         // A linearizable bucket has no longest life, and would end a life that counts from a whole second too early.
         if (!shortens && (longLife == LongLife.CUT || bucket.type() == TypeName.linearizable)) {
-            Lifetimes.keep(List.of(value), now, options);
+            Lifetimes.keep(List.of(value), options);
             return options;
         }
-        return namesTimes
-                ? options.setExpireTime(value.getExpireTime())
-                : options.setExpireAfter(Lifetimes.remaining(value, now));
+        return options.setExpireTime(value.getExpireTime());
     }
 }

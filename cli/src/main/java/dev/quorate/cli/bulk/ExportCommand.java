@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.Tally.Outcome;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.rows.Format;
@@ -188,9 +187,7 @@ public final class ExportCommand extends KvctlCommand {
     private Topology topology(List<Endpoint> endpoints) {
         try (ClusterConnection cluster =
                 new ClusterConnection(endpoints, options().timeout())) {
-            Topology topology = cluster.topology();
-            Levels.requireLifecycle(topology, "export");
-            return topology;
+            return cluster.topology();
         }
     }
 
@@ -202,7 +199,6 @@ public final class ExportCommand extends KvctlCommand {
                 : List.of(bucket == null ? "default" : bucket);
         TornTransactions.note(
                         "an export",
-                        topology,
                         topology.getBucketsList().stream()
                                 .filter(each -> names.contains(each.getName()))
                                 .map(Topology.Bucket::getType))

@@ -5,7 +5,6 @@ import dev.quorate.cli.bulk.Tally.Outcome;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.TimedTopology;
@@ -167,7 +166,6 @@ public final class ImportCommand extends KvctlCommand {
         try (ClusterConnection first = new ClusterConnection(endpoints, timeout)) {
             cluster = TimedTopology.of(first);
         }
-        Levels.requireLifecycle(cluster.topology(), "import");
         Topology.Bucket chosen = bucket == null ? null : cluster.bucket(bucket);
         if (chosen != null) {
             fileOptions.useSeparatorOfBucket(Separator.of(chosen.getSeparator()));

@@ -202,7 +202,7 @@ final class RowBatch {
                 writes.add(new KeyWrite(
                         key,
                         target.writes()
-                                .creation(key.row.key(), wanted.iterator().next(), now),
+                                .creation(key.row.key(), wanted.iterator().next()),
                         null));
             }
         }
@@ -271,7 +271,7 @@ final class RowBatch {
             boolean observes = holding != Holding.NOTHING && (type == TypeName.set || type == TypeName.counter);
             key.purpose = held.getPartial() ? Purpose.REDUCE : observes ? Purpose.REPLACE_OBSERVED : Purpose.REPLACE;
             key.resultOfWrites = wanted.isEmpty() ? Result.EMPTY : Result.WRITTEN;
-            List<KeyWrite> planned = withAttempts(key, target.writes().of(key.row.key(), wanted, held, now));
+            List<KeyWrite> planned = withAttempts(key, target.writes().of(key.row.key(), wanted, held));
             writes.addAll(planned);
             key.unansweredWrites += planned.size();
         }
@@ -338,12 +338,12 @@ final class RowBatch {
     /** Only its own repetition makes the late attempt of a set's write harmless. So those in doubt go again, also if the plan no longer has them. */
     private List<KeyWrite> withAttempts(KeyState key, List<Write> plan) {
         TypeName type = target.bucket().type();
-        if (time.isKnown() && type == TypeName.set) {
+        if (type == TypeName.set) {
             key.setWrites.values().removeIf(attempts -> attempts.writeInDoubt() == null);
             plan.forEach(write -> key.setWrites.computeIfAbsent(write, unused -> WriteAttempts.withRequestId()));
             return setWrites(key);
         }
-        if (time.isKnown() && type == TypeName.latest && key.latestValue == null) {
+        if (type == TypeName.latest && key.latestValue == null) {
             key.latestValue =
                     target.storesWritesOnce() ? WriteAttempts.withRequestId() : WriteAttempts.withoutRequestId();
         }

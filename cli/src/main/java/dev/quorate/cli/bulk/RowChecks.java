@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the bucket of each row, and finds what the nodes would refuse, so that a dry run reports it too. */
 final class RowChecks {
     private static final int LARGEST_KEY_BYTES = 2048;
-    private static final int LARGEST_RECORD_BYTES = 1 << 20;
+
     private static final int MOST_VALUES = 1000;
     private static final Duration LONGEST_LIFE = Duration.ofDays(3650).plusSeconds(1);
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,19}");
@@ -36,8 +36,7 @@ final class RowChecks {
     /** @param chosen the bucket for all rows; null for the one that each row names */
     RowChecks(TimedTopology cluster, @Nullable String chosen, GlobalOptions options, Tally tally) {
         this.cluster = cluster;
-        int told = cluster.limits().getMaxRecordBytes();
-        this.largestRecordBytes = told == 0 ? LARGEST_RECORD_BYTES : told;
+        this.largestRecordBytes = cluster.limits().getMaxRecordBytes();
         this.chosen = chosen;
         this.options = options;
         this.tally = tally;

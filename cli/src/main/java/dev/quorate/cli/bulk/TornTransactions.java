@@ -1,8 +1,6 @@
 package dev.quorate.cli.bulk;
 
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.proto.kv.v1.BucketType;
-import dev.quorate.proto.kv.v1.Topology;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -15,8 +13,8 @@ public final class TornTransactions {
      *
      * @param what such as "a backup"
      */
-    public static Optional<String> note(String what, Topology cluster, Stream<BucketType> types) {
-        return cluster.getLevel() >= Levels.TRANSACTIONS && types.anyMatch(BucketType.BUCKET_TYPE_LINEARIZABLE::equals)
+    public static Optional<String> note(String what, Stream<BucketType> types) {
+        return types.anyMatch(BucketType.BUCKET_TYPE_LINEARIZABLE::equals)
                 ? Optional.of("note: " + what
                         + " can hold a part of a transaction that ran while it was made. A snapshot cannot")
                 : Optional.empty();

@@ -37,7 +37,7 @@ final class WriteAttempts {
         this.named = named;
     }
 
-    /** For a latest value below level 12. Its attempts may differ in their content: windows suffice, and an id would take room in the nodes' memory. */
+    /** For a latest value without {@code Feature.OFFERS}. Its attempts may differ in their content: windows suffice, and an id would take room in the nodes' memory. */
     static WriteAttempts withoutRequestId() {
         return new WriteAttempts(false);
     }

@@ -3,7 +3,6 @@ package dev.quorate.cli.cluster;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -15,8 +14,6 @@ import dev.quorate.proto.admin.v1.RestoreClusterRequest;
 import dev.quorate.proto.admin.v1.RestoreClusterResponse;
 import dev.quorate.proto.admin.v1.RestoreClusterResponse.RestoredNode;
 import dev.quorate.proto.admin.v1.StoreListing;
-import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -131,23 +128,8 @@ public final class ClusterRestore {
 
     private <T> T ask(Function<FoundingServiceGrpc.FoundingServiceBlockingStub, T> call, Duration patience)
             throws InterruptedException {
-        ClusterConnection.Call<T> patient = stubs -> {
-            try {
-                return call.apply(stubs.founding().withDeadlineAfter(ANSWER_LIMIT));
-            } catch (StatusRuntimeException failed) {
-                // A waiting node gives this answer to each method that it does not know, and advises an empty cluster.
-                com.google.rpc.Status status = StatusProto.fromThrowable(failed);
-                if (status != null
-                        && NodeError.reason(status)
-                                .filter("NODE_STARTING"::equals)
-                                .isPresent()) {
-                    throw StoreProblems.formerRelease(failed);
-                }
-                throw failed;
-            }
-        };
-        return waiting.found(StoreProblems.ofThisRelease(patient), patience, true)
-                .orElseThrow();
+        ClusterConnection.Call<T> patient = stubs -> call.apply(stubs.founding().withDeadlineAfter(ANSWER_LIMIT));
+        return waiting.found(patient, patience, true).orElseThrow();
     }
 
     /** Notes each report without a problem by the node's id. A node that has started reports no sizes, so it keeps those that it had. */

@@ -2,8 +2,6 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
@@ -36,7 +34,6 @@ final class ClusterSecureCommand extends KvctlCommand {
     protected ExitCode run() {
         SecureClusterResponse secured;
         try (AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireSecurity(ClusterChanges.cluster(admin), "requiring TLS");
             SecureClusterRequest check =
                     SecureClusterRequest.newBuilder().setValidateOnly(true).build();
             secured = admin.call(stubs -> stubs.security().secureCluster(check));

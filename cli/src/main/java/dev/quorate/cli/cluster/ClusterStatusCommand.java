@@ -130,7 +130,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
         List<MemberReport> members = new ArrayList<>();
         CollectionDelay collection = new CollectionDelay();
         SecurityReport security = new SecurityReport();
-        try (AdminConnection admin = AdminConnection.of(options())) {
+        try (AdminConnection admin = AdminConnection.atAnyLevel(options())) {
             cluster = admin.call(Stubs::getCluster);
             collection.add(cluster);
             for (Member member : cluster.getMembersList()) {
@@ -159,7 +159,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
             }
             json.add("voters", Json.strings(cluster.getVotersList()));
             json.add("members", Json.array(members, entry -> json(entry, fitness)));
-            json.addProperty("level", Levels.of(cluster));
+            json.addProperty("level", cluster.getLevel());
             if (cluster.getProtectionGapsCount() > 0) {
                 json.add("protectionGaps", Json.array(cluster.getProtectionGapsList(), ClusterStatusCommand::gap));
             }
@@ -192,7 +192,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                         status == null ? "-" : new StorageReport(status).data(),
                         status == null ? "-" : new StorageReport(status).diskInFixedUnits(),
                         status == null ? "-" : busy(status.getLoopBusyPercentList()),
-                        status == null || !status.hasClock()
+                        status == null
                                 ? "-"
                                 : ClockReport.offset(status.getClock().getOffsetMillis()),
                         fitness.share(member.getId()),
@@ -235,10 +235,10 @@ public final class ClusterStatusCommand extends KvctlCommand {
             }
             printViews(members);
             say("cluster " + cluster.getClusterId() + ", epoch " + cluster.getEpoch() + ", N=" + cluster.getReplicas()
-                    + ", " + cluster.getSlots() + " slots, level " + Levels.of(cluster) + ", as " + cluster.getNode()
+                    + ", " + cluster.getSlots() + " slots, level " + cluster.getLevel() + ", as " + cluster.getNode()
                     + " sees it");
             Levels.reminder(
-                            Levels.of(cluster),
+                            cluster.getLevel(),
                             members.stream()
                                     .filter(MemberReport::takesPart)
                                     .map(MemberReport::member)
@@ -276,7 +276,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
         FitnessReport fitness = new FitnessReport();
         for (MemberReport entry : members) {
             GetNodeStatusResponse status = entry.status();
-            if (status != null && status.hasFitness()) {
+            if (status != null) {
                 fitness.add(entry.member().getId(), status.getFitness());
             }
         }
@@ -325,7 +325,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
             List<Member> views = seen.getMembersList().stream()
                     .filter(other -> !other.getId().equals(member.getId()) && ClusterChanges.takesPart(other))
                     .toList();
-            // From the member itself: a node of an earlier release does not know the levels of the others.
+            // From the member itself: another node knows its level only while they are connected.
             int level = seen.getMembersList().stream()
                     .filter(self -> self.getId().equals(member.getId()))
                     .mapToInt(Member::getLevel)
@@ -450,9 +450,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.addProperty("durability", status.getDurability());
             new StorageReport(status).addTo(json);
             fitness.addTo(json, member.getId());
-            if (status.hasClock()) {
-                ClockReport.addTo(json, status.getClock());
-            }
+            ClockReport.addTo(json, status.getClock());
             if (!entry.votingProblem().isEmpty()) {
                 json.addProperty("votingProblem", entry.votingProblem());
             }
@@ -466,7 +464,6 @@ public final class ClusterStatusCommand extends KvctlCommand {
         return json;
     }
 
-    /** Earlier releases report none. */
     private static String busy(List<Integer> percents) {
         return percents.isEmpty() ? "-" : Collections.max(percents) + "% of " + percents.size();
     }

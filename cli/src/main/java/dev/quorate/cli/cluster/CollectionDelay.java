@@ -2,7 +2,6 @@ package dev.quorate.cli.cluster;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Quantities;
@@ -88,9 +87,8 @@ final class CollectionDelay {
                                     + "'"));
         }
         for (String link : longest.getCollectionWaitsForLinksList()) {
-            lines.add(waited + " for the link " + link + ", which is down, or whose cluster is below level "
-                    + Levels.LIFECYCLE + " or has other links: see '" + options.inSameCluster("kvctl link status")
-                    + "'");
+            lines.add(waited + " for the link " + link + ", which is down, or whose cluster has other links: see '"
+                    + options.inSameCluster("kvctl link status") + "'");
         }
         if (longest.getCollectionWaitsForLinksCount() > 0 && bytesForLinks() > 0) {
             lines.add("about " + Quantities.bytes(bytesForLinks()) + " on all nodes together wait for "
@@ -117,7 +115,7 @@ final class CollectionDelay {
                 .map(Member::getHost)
                 .distinct()
                 .count();
-        boolean hasNoSuccessor = Levels.of(longest) >= Levels.VACANCIES && hosts <= longest.getReplicas();
+        boolean hasNoSuccessor = hosts <= longest.getReplicas();
         return hasNoSuccessor ? "kvctl cluster vacate " : "kvctl cluster replace ";
     }
 }

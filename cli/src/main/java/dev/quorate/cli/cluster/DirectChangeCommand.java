@@ -5,7 +5,6 @@ import com.google.gson.JsonPrimitive;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
@@ -191,7 +190,6 @@ abstract class DirectChangeCommand extends KvctlCommand {
             VacateNodeRequest request =
                     VacateNodeRequest.newBuilder().setNode(id).setUnsafe(unsafe).build();
             VacateNodeResponse vacated = AdminConnection.once(options(), admin -> {
-                Levels.requireVacancies(admin.topology(), "a vacant member");
                 confirmation.ask(
                         terminal(),
                         "The disk of " + id + " is refused from now on, even if another owner fails."

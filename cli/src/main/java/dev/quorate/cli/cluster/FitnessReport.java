@@ -17,7 +17,7 @@ public final class FitnessReport {
             .setNext("check its machine, and the network between it and its peers")
             .build();
 
-    /** Without the nodes of earlier releases. */
+    /** Of the nodes that have answered. */
     private final Map<String, NodeFitness> byNode = new LinkedHashMap<>();
 
     public void add(String node, NodeFitness fitness) {

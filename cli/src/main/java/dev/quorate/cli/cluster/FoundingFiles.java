@@ -139,7 +139,6 @@ final class FoundingFiles {
                   id: %s
                   number: %s
                   name: %s
-                  startLevel: latest
                 hashSeed: "%s"
                 clusterKey: "%s"
                 replicas: %s

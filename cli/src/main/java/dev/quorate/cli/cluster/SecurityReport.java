@@ -6,8 +6,6 @@ import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.admin.v1.GetSecurityRequest;
 import dev.quorate.proto.admin.v1.GetSecurityResponse;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,16 +22,8 @@ final class SecurityReport {
 
     private final Map<String, GetSecurityResponse> nodes = new LinkedHashMap<>();
 
-    /** A node of an earlier release has no TLS. */
     static GetSecurityResponse ask(Stubs stubs) {
-        try {
-            return stubs.security().getSecurity(GetSecurityRequest.getDefaultInstance());
-        } catch (StatusRuntimeException failure) {
-            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return GetSecurityResponse.getDefaultInstance();
-            }
-            throw failure;
-        }
+        return stubs.security().getSecurity(GetSecurityRequest.getDefaultInstance());
     }
 
     void add(String node, GetSecurityResponse answer) {

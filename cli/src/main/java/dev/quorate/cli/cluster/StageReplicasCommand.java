@@ -3,7 +3,6 @@ package dev.quorate.cli.cluster;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -32,7 +31,6 @@ public abstract class StageReplicasCommand extends KvctlCommand {
         List<StagedReplicas> dropped;
         StageReplicasResponse staged;
         try (AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireGrowth(admin.topology());
             dropped = new ArrayList<>(ClusterChanges.cluster(admin).getStagedReplicasList());
             staged = admin.change(stubs -> stubs.cluster().stageReplicas(request));
         }

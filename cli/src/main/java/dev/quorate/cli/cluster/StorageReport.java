@@ -10,7 +10,7 @@ import dev.quorate.proto.admin.v1.StorageProgress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The storage of one node, as every status shows it. A node of a release below level 7 reports its data, but not its disk in use. */
+/** The storage of one node, as every status shows it. */
 public record StorageReport(GetNodeStatusResponse status) {
     /** For the help of commands that have both columns. */
     public static final String COLUMNS =
@@ -23,17 +23,17 @@ public record StorageReport(GetNodeStatusResponse status) {
 
     /** The column DISK. */
     public String disk() {
-        return status.hasDiskUsage() ? Quantities.bytes(status.getDiskUsage().getInUseBytes()) : "-";
+        return Quantities.bytes(status.getDiskUsage().getInUseBytes());
     }
 
-    /** The column DISK of {@code cluster status}, where scripts expect whole KiB or MiB, and the data file from a node of an earlier release. */
+    /** The column DISK of {@code cluster status}, where scripts expect whole KiB or MiB. */
     String diskInFixedUnits() {
-        long bytes = status.hasDiskUsage() ? status.getDiskUsage().getInUseBytes() : status.getDataFileBytes();
+        long bytes = status.getDiskUsage().getInUseBytes();
         return bytes < 1 << 20 ? bytes / 1024 + " KiB" : bytes / (1 << 20) + " MiB";
     }
 
     private long liveBytes() {
-        return status.hasDiskUsage() ? status.getDiskUsage().getLiveBytes() : status.getDataFileBytes();
+        return status.getDiskUsage().getLiveBytes();
     }
 
     /** One line for each problem, warning and piece of work under way. */
@@ -44,9 +44,6 @@ public record StorageReport(GetNodeStatusResponse status) {
         }
         if (!status.getStorageProblem().isEmpty()) {
             notes.add(node + ": " + status.getStorageProblem());
-        }
-        if (status.hasConversion()) {
-            notes.add(node + " converts its records into sorted runs: " + words(status.getConversion()));
         }
         if (status.hasCompaction()) {
             notes.add(compaction(node));
@@ -70,18 +67,14 @@ public record StorageReport(GetNodeStatusResponse status) {
 
     public void addTo(JsonObject json) {
         json.addProperty("liveDataBytes", liveBytes());
-        if (status.hasDiskUsage()) {
-            DiskUsage usage = status.getDiskUsage();
-            json.addProperty("diskInUseBytes", usage.getInUseBytes());
-            json.addProperty("logBytes", usage.getLogBytes());
-            json.addProperty("spareBytes", usage.getSpareBytes());
-            json.addProperty("runs", usage.getRuns());
-        }
+
+        DiskUsage usage = status.getDiskUsage();
+        json.addProperty("diskInUseBytes", usage.getInUseBytes());
+        json.addProperty("logBytes", usage.getLogBytes());
+        json.addProperty("spareBytes", usage.getSpareBytes());
+        json.addProperty("runs", usage.getRuns());
         if (!status.getStorageProblem().isEmpty()) {
             json.addProperty("storageProblem", status.getStorageProblem());
-        }
-        if (status.hasConversion()) {
-            json.add("conversion", json(status.getConversion()));
         }
         if (status.hasCompaction()) {
             json.add("compaction", json(status.getCompaction()));

@@ -30,9 +30,19 @@ public final class AdminConnection implements AutoCloseable {
 
     /** @param clientAddresses of any nodes of the cluster */
     public static AdminConnection of(List<Endpoint> clientAddresses, Duration timeout) {
+        return of(clientAddresses, timeout, ClusterConnection::topology);
+    }
+
+    /** For the commands that show and raise a level which is too low for all others. */
+    public static AdminConnection atAnyLevel(GlobalOptions options) {
+        return of(Endpoint.of(options), options.timeout(), ClusterConnection::topologyOfAnyLevel);
+    }
+
+    private static AdminConnection of(
+            List<Endpoint> clientAddresses, Duration timeout, Function<ClusterConnection, Topology> ask) {
         Topology topology;
         try (ClusterConnection clients = new ClusterConnection(clientAddresses, timeout)) {
-            topology = clients.topology();
+            topology = ask.apply(clients);
         }
         // Reachable nodes first: each node that is down would cost a timeout.
         List<Endpoint> endpoints = topology.getNodesList().stream()
@@ -110,8 +120,7 @@ public final class AdminConnection implements AutoCloseable {
      */
     public <T> List<Silent> askAll(Call<T> call, BiConsumer<String, T> answers) {
         List<Silent> silent = new ArrayList<>();
-        boolean mayHaveVacancies = topology.getLevel() >= Levels.VACANCIES
-                && !topology.getNodesList().stream().allMatch(Topology.Node::getReachable);
+        boolean mayHaveVacancies = !topology.getNodesList().stream().allMatch(Topology.Node::getReachable);
         List<String> vacant = mayHaveVacancies ? ClusterChanges.vacant(this) : List.of();
         for (Topology.Node node : topology.getNodesList()) {
             if (vacant.contains(node.getId())) {

@@ -30,7 +30,6 @@ public final class BucketChanges {
         return admin.call(BucketChanges::listAt);
     }
 
-    /** Nodes of earlier releases leave the dictionaries out. */
     public static List<Bucket> listWithDictionaries(AdminConnection admin) {
         ListBucketsRequest request =
                 ListBucketsRequest.newBuilder().setWithDictionaries(true).build();
@@ -65,34 +64,17 @@ public final class BucketChanges {
     }
 
     public static Bucket create(AdminConnection admin, Bucket bucket) {
-        if (!bucket.getDictionary().isEmpty()) {
-            Levels.requireCatalogs(admin.topology(), "a dictionary");
-        }
-        if (!bucket.getSeparator().isEmpty()) {
-            Levels.requireGroups(admin.topology(), "a separator");
-        }
-        requireLevel(admin, bucket.getSettings());
         CreateBucketRequest request =
                 CreateBucketRequest.newBuilder().setBucket(bucket).build();
         return change(admin, stubs -> stubs.buckets().createBucket(request)).getBucket();
     }
 
     public static Bucket update(AdminConnection admin, String name, BucketSettings settings) {
-        requireLevel(admin, settings);
         UpdateBucketRequest request = UpdateBucketRequest.newBuilder()
                 .setName(name)
                 .setSettings(settings)
                 .build();
         return change(admin, stubs -> stubs.buckets().updateBucket(request)).getBucket();
-    }
-
-    private static void requireLevel(AdminConnection admin, BucketSettings settings) {
-        if (settings.getChanges().getSeconds() > 0) {
-            Levels.requireRunsAndChanges(admin.topology(), "a change feed");
-        }
-        if (settings.getLocal()) {
-            Levels.requireCatalogs(admin.topology(), "a local bucket");
-        }
     }
 
     /**

@@ -188,7 +188,7 @@ public final class ClusterChanges {
         return value.isEmpty() ? "" : name + " " + value + " ";
     }
 
-    /** Whether it has neither left nor been removed. Nodes of an earlier release do not send a status; they are members. */
+    /** Whether it has neither left nor been removed. */
     public static boolean takesPart(Member member) {
         return member.getStatus() != MemberStatus.MEMBER_STATUS_LEFT
                 && member.getStatus() != MemberStatus.MEMBER_STATUS_REMOVED;

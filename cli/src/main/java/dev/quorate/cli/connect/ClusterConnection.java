@@ -99,8 +99,12 @@ public final class ClusterConnection implements AutoCloseable {
         }
     }
 
-    /** As the first reachable node knows it. */
+    /** As the first reachable node knows it. Fails if the cluster's level is too low for this kvctl. */
     public Topology topology() {
+        return Levels.required(topologyOfAnyLevel());
+    }
+
+    Topology topologyOfAnyLevel() {
         return call(Effect.READS, Stubs::getTopology).getTopology();
     }
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The node that must answer at an address from a file or from another node. Meanwhile, another cluster may listen there.
  *
  * @param data its data directory; null for a node on any machine
- * @param known whether the process at the address is known to be that node. If not, it must identify itself before the first request: nodes of earlier
- *     releases do not check the cluster id, and a copy of the folder has the same id
+ * @param known whether the process at the address is known to be that node. If not, it must identify itself before the first request: a copy
+ *     of the folder has the same id
  */
 public record ExpectedNode(String clusterId, @Nullable Path data, boolean known) {
     /** A member at an address that another member has given. */

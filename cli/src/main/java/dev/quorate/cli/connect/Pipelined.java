@@ -66,10 +66,7 @@ public final class Pipelined {
         try {
             while (responses.hasNext()) {
                 PipelineResponse message = responses.next();
-                // Another node may have told the time, if this one is of an earlier release.
-                if (message.getTimeMillis() != 0) {
-                    time.told(message.getTimeMillis(), message.getLeadMillis(), System.nanoTime());
-                }
+                time.told(message.getTimeMillis(), message.getLeadMillis(), System.nanoTime());
                 List<Outcome> arrived = message.getOutcomesList();
                 answered += arrived.size();
                 arrived.forEach(outcomes);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cluster's topology and limits, and its time. Commands judge expiries by that time, because the clock of their own machine may be wrong.
  *
- * @param clockError how far this machine's clock is ahead; zero within the precision of the measurement, and if the nodes do not tell their time
+ * @param clockError how far this machine's clock is ahead; zero within the precision of the measurement, and if the node does not know the time
  */
 public record TimedTopology(Topology topology, Limits limits, Duration clockError) {
     /** Nodes allow their own clocks as much. */
@@ -28,7 +28,9 @@ public record TimedTopology(Topology topology, Limits limits, Duration clockErro
                 answer.hasTime() && (told.isBefore(asked.minus(TOLERANCE)) || told.isAfter(answered.plus(TOLERANCE)));
         // Most of a first call goes into connecting, so the node has read its clock near the end.
         return new TimedTopology(
-                answer.getTopology(), answer.getLimits(), wrong ? Duration.between(told, answered) : Duration.ZERO);
+                Levels.required(answer.getTopology()),
+                answer.getLimits(),
+                wrong ? Duration.between(told, answered) : Duration.ZERO);
     }
 
     public Clock clock() {

@@ -16,7 +16,7 @@ enum Departure {
 
     /** Empty for a member, and for a node that has not joined yet. */
     static Optional<Departure> of(ClusterFile.Node node, GetClusterResponse ring) {
-        if (node.number() >= LocalCluster.nextNumber(ring)) {
+        if (node.number() >= ring.getNextNodeNumber()) {
             return Optional.empty();
         }
         // A node that was replaced may have returned under a new id, at its old address.

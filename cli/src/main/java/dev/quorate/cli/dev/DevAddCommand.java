@@ -109,7 +109,7 @@ public final class DevAddCommand extends DevCommand {
     private ClusterFile.Node addOne(LocalCluster cluster, AdminConnection admin)
             throws IOException, InterruptedException {
         // Nodes join here only under the lock of the folder.
-        int number = LocalCluster.nextNumber(ClusterChanges.cluster(admin));
+        int number = ClusterChanges.cluster(admin).getNextNodeNumber();
         if (cluster.file().node("n" + number).isPresent()) {
             throw CommandFailure.precondition(
                     "n" + number + " was started, and has not joined yet", "see 'kvctl dev status', then try again");

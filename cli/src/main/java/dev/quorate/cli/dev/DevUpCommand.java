@@ -7,7 +7,6 @@ import dev.quorate.cli.autoscale.SettingsOptions;
 import dev.quorate.cli.autoscale.TimingOptions;
 import dev.quorate.cli.bucket.BucketSpec;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Credentials;
@@ -314,7 +313,6 @@ public final class DevUpCommand extends DevCommand {
     private void setScaling(LocalCluster cluster, boolean isNew) throws InterruptedException {
         try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
             Retries.within(isNew ? patience : Duration.ZERO, () -> {
-                scaling.requireLevel(admin.topology());
                 AutoscaleSettings present = admin.call(Stubs::getAutoscale).getSettings();
                 AutoscaleSettings.Builder settings = scaling.toMessage().toBuilder();
                 if (autoscale && !settings.hasMost()) {
@@ -424,7 +422,7 @@ public final class DevUpCommand extends DevCommand {
                     + folder.root());
         }
         new RunningClusters(terminal()).add(folder);
-        cluster.startAll(patience);
+        startNodes(cluster);
         // Never in an existing cluster, whose user may want to go back to the earlier release.
         boolean toBeClosed = LocalSecurity.isToBeClosed(folder);
         if (found == null || (toBeClosed && !isRestored(folder))) {
@@ -462,6 +460,38 @@ public final class DevUpCommand extends DevCommand {
         return cluster;
     }
 
+    /**
+     * Permits a migration only if no node runs, since migrated nodes refuse those of earlier releases. The nodes first start without the permission, so that the
+     * user hears of it only if they need it.
+     */
+    private void startNodes(LocalCluster cluster) throws IOException, InterruptedException {
+        boolean stopped = true;
+        for (ClusterFile.Node node : cluster.file().nodes()) {
+            stopped &= !node.alive() && cluster.folder().userOfData(node).isEmpty();
+        }
+        try {
+            cluster.startAll(patience);
+        } catch (CommandFailure failure) {
+            if (!cluster.lacksPermissionToMigrate()) {
+                throw failure;
+            }
+            if (!stopped) {
+                throw new CommandFailure(
+                        failure.exitCode(),
+                        failure.text(),
+                        "stop all nodes with 'kvctl dev down'; then 'kvctl dev up' migrates their data",
+                        failure);
+            }
+            cluster.stopAll();
+            say("the data is of an earlier release, and no node runs: starting with storage.migrateTo: "
+                    + Levels.LATEST_LEVEL + ", which cannot be undone");
+            cluster.override("QUORATE_STORAGE_MIGRATE_TO", Integer.toString(Levels.LATEST_LEVEL));
+            cluster.startAll(patience);
+            say("the data is migrated; to enable the features of this release: "
+                    + options().inSameCluster("kvctl cluster upgrade"));
+        }
+    }
+
     /** Asks the nodes, since the user may have edited their files. */
     private void requireMaxRecord(LocalCluster cluster, int wantedBytes) {
         List<Endpoint> endpoints =
@@ -495,9 +525,7 @@ public final class DevUpCommand extends DevCommand {
 
     private void raiseLevel(LocalCluster cluster) throws InterruptedException {
         try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
-            if (Levels.areKnown(ClusterChanges.cluster(admin))) {
-                Retries.within(patience, () -> Levels.raise(admin));
-            }
+            Retries.within(patience, () -> Levels.raise(admin));
         }
     }
 

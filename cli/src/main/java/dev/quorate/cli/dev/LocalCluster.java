@@ -7,7 +7,6 @@ import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.proto.admin.v1.GetClusterResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -208,15 +207,6 @@ public final class LocalCluster implements ProxiedNetwork {
         return added;
     }
 
-    /** The number that the next node gets. Earlier releases do not tell it, and keep all members that ever were. */
-    static int nextNumber(GetClusterResponse ring) {
-        int highest = ring.getMembersList().stream()
-                .mapToInt(member -> Integer.parseInt(member.getId().substring(1)))
-                .max()
-                .orElse(0);
-        return Math.max(ring.getNextNodeNumber(), highest + 1);
-    }
-
     /** For a node that has left the cluster: stops it and deletes its folder. */
     public void discard(ClusterFile.Node node) throws IOException, InterruptedException {
         stop(List.of(cluster.node(node.id()).orElse(node)));
@@ -253,6 +243,16 @@ public final class LocalCluster implements ProxiedNetwork {
     /** Starts all nodes that do not run, at once, and waits until the cluster serves requests. */
     public void startAll(Duration patience) throws IOException, InterruptedException {
         start(cluster.nodes(), patience);
+    }
+
+    /** Whether a node that this object has started has ended, because it may not migrate its data. */
+    boolean lacksPermissionToMigrate() throws IOException {
+        for (ClusterFile.Node node : cluster.nodes()) {
+            if (logs.endedWith(node, "storage.migrateTo")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** @return the time until the last node was ready */
@@ -317,13 +317,8 @@ public final class LocalCluster implements ProxiedNetwork {
     private void connect(List<ClusterFile.Node> down) throws IOException, InterruptedException {
         ClusterFile before = cluster;
         cluster = new LinkProxy(folder).linked(new Relocation(folder, progress).settle(cluster, down));
-        // The proxy of an earlier release, whose nodes have no routes, reads its links only when it starts.
-        boolean earlierRelease =
-                cluster.nodes().stream().map(folder::proxiedPeers).noneMatch(Files::exists);
-        if (!cluster.equals(before) || earlierRelease) {
-            stopProxy();
-        }
         if (!cluster.equals(before)) {
+            stopProxy();
             folder.write(cluster);
         }
         updateLinks();

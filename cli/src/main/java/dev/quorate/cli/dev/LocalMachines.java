@@ -182,7 +182,7 @@ public final class LocalMachines implements FolderMachines {
         ClusterFile.Node newest = newest(file);
         int number;
         try (AdminConnection admin = AdminConnection.of(Endpoint.of(folder, file, file.nodes()), timeout)) {
-            number = LocalCluster.nextNumber(ClusterChanges.cluster(admin));
+            number = ClusterChanges.cluster(admin).getNextNodeNumber();
         }
         if (number <= newest.number()) {
             throw new NotYet(

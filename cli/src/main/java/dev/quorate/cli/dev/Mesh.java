@@ -1,9 +1,7 @@
 package dev.quorate.cli.dev;
 
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.link.LinkChanges;
@@ -46,12 +44,6 @@ final class Mesh {
 
     /** Adds the links that are missing or out of date, and waits until all are connected. */
     void link(Duration patience) throws InterruptedException {
-        inEach(patience, (name, admin) -> {
-            // Only if its founding was interrupted.
-            if (!Levels.allowLinks(ClusterChanges.cluster(admin))) {
-                Levels.raise(admin);
-            }
-        });
         inEach(
                 patience,
                 (name, admin) -> others(name)

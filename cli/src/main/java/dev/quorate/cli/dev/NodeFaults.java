@@ -68,14 +68,6 @@ final class NodeFaults {
         return json;
     }
 
-    void requireControlledDisk() {
-        if (!Files.exists(folder.diskFault(node))) {
-            throw CommandFailure.precondition(
-                    "the disk of " + node.id() + " cannot be made slow: an earlier release of kvctl started the node",
-                    "restart the cluster: kvctl dev down, then kvctl dev up");
-        }
-    }
-
     /** Replaces an earlier fault of the disk. */
     void disturb(DiskFault fault) throws IOException {
         fault.write(folder.diskFault(node));

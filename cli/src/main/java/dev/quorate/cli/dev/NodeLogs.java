@@ -31,6 +31,12 @@ final class NodeLogs {
         begins.put(node.number(), Files.exists(log) ? Files.size(log) : 0L);
     }
 
+    /** Whether the node has ended, and the end of its log has this text. */
+    boolean endedWith(ClusterFile.Node node, String text) throws IOException {
+        Long begin = begins.get(node.number());
+        return begin != null && !node.alive() && tail(folder.log(node), begin).contains(text);
+    }
+
     void requireAlive(ClusterFile.Node node) throws IOException {
         if (!node.alive()) {
             throw ended(node);

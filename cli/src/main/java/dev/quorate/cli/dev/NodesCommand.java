@@ -174,7 +174,6 @@ abstract class NodesCommand extends DevCommand {
             DiskFault fault = delay == null ? DiskFault.STALLED : DiskFault.delayedBy(delay);
             for (ClusterFile.Node node : nodes) {
                 LocalCluster.requireProcess(node);
-                cluster.faultsOf(node).requireControlledDisk();
             }
             for (ClusterFile.Node node : nodes) {
                 cluster.faultsOf(node).disturb(fault);

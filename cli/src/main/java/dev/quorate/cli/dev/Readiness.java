@@ -210,12 +210,11 @@ final class Readiness {
         }
     }
 
-    /** Without the nodes that do not answer. A node of release 1.0.0 goes by its own clock, which counts as confirmed. */
+    /** Without the nodes that do not answer. */
     private Map<String, NodeClock> clocksOf(List<ClusterFile.Node> nodes) {
-        NodeClock own = NodeClock.newBuilder().setConfirmed(true).build();
         Map<String, NodeClock> clocks = new LinkedHashMap<>();
         for (ClusterFile.Node node : nodes) {
-            probe.status(node).ifPresent(status -> clocks.put(node.id(), status.hasClock() ? status.getClock() : own));
+            probe.status(node).ifPresent(status -> clocks.put(node.id(), status.getClock()));
         }
         return clocks;
     }

@@ -2,7 +2,6 @@ package dev.quorate.cli.dev;
 
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -25,8 +24,7 @@ final class RingBuckets {
             if (!has(topology, name)) {
                 throw CommandFailure.precondition(
                         "the cluster in " + folder.root() + " runs, but has no bucket " + name,
-                        (Levels.allowLifecycle(topology) ? "add it: " : "run 'kvctl cluster upgrade', then: ")
-                                + "kvctl bucket create " + name);
+                        "add it: kvctl bucket create " + name);
             }
         }
     }
@@ -34,15 +32,13 @@ final class RingBuckets {
     /**
      * Returns when all reachable nodes know the buckets.
      *
-     * @param patience for nodes that have not yet learnt of a level that was just raised
+     * @param patience for the nodes of a new cluster, which refuse changes until they have met
      */
     static void create(Supplier<AdminConnection> connect, List<Bucket> buckets, Duration patience)
             throws InterruptedException {
         List<Bucket> created = new ArrayList<>();
-        // A connection keeps the level that it has seen first, so each attempt has its own.
         Retries.within(patience, () -> {
             try (AdminConnection admin = connect.get()) {
-                Levels.requireTypes(admin.topology(), "--bucket with a type or settings");
                 while (created.size() < buckets.size()) {
                     created.add(BucketChanges.create(admin, buckets.get(created.size())));
                 }
@@ -63,9 +59,6 @@ final class RingBuckets {
 
     /** With the same ids, which linked clusters need. */
     static void createMissing(AdminConnection from, AdminConnection to, Consumer<String> progress) {
-        if (!Levels.allowLifecycle(from.topology())) {
-            return;
-        }
         for (Bucket bucket : BucketChanges.listWithDictionaries(from)) {
             if (!has(to.topology(), bucket.getName()) && !bucket.getSettings().getLocal()) {
                 BucketChanges.create(

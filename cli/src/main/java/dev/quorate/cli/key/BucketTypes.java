@@ -1,6 +1,5 @@
 package dev.quorate.cli.key;
 
-import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.Topology;
@@ -17,15 +16,6 @@ final class BucketTypes {
                 .filter(type -> type != BucketType.BUCKET_TYPE_UNSPECIFIED)
                 .findFirst()
                 .orElse(BucketType.BUCKET_TYPE_SIBLINGS);
-    }
-
-    /** For a command that has read its values and can go on without the type: it assumes siblings if no node tells. */
-    static BucketType orSiblings(ClusterConnection cluster, String bucket) {
-        try {
-            return of(cluster.topology(), bucket);
-        } catch (CommandFailure unanswered) {
-            return BucketType.BUCKET_TYPE_SIBLINGS;
-        }
     }
 
     static CommandFailure refusal(String bucket, BucketType type, String consequence, String nextStep) {

@@ -5,14 +5,12 @@ import dev.quorate.cli.bulk.BulkDelete;
 import dev.quorate.cli.bulk.KeySelection;
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.proto.kv.v1.BucketType;
-import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +118,7 @@ public final class DelCommand extends WriteCommand {
 
     private Key prefixOfPartition() {
         try (ClusterConnection cluster = connect()) {
-            return new Key(partition.prefix(cluster.topology(), bucket()));
+            return new Key(partition.prefix(topology(), bucket()));
         }
     }
 
@@ -143,10 +141,9 @@ public final class DelCommand extends WriteCommand {
             if (!ifCurrent) {
                 return printWritten(key, delete(cluster, key, seen, false));
             }
-            Topology topology = cluster.topology();
-            Levels.requireLifecycle(topology, "--if-current");
+
             WriteAnswer answer = delete(cluster, key, seen, true);
-            return BucketTypes.of(topology, bucket()) == BucketType.BUCKET_TYPE_LINEARIZABLE
+            return bucketType() == BucketType.BUCKET_TYPE_LINEARIZABLE
                     ? printWritten(key, answer)
                     : printConditional(key, answer, "it stays");
         }

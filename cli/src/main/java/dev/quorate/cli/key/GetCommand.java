@@ -10,7 +10,6 @@ import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Sibling;
-import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -81,13 +80,12 @@ public final class GetCommand extends KeyCommand {
         boolean touchesSet = false;
         try (ClusterConnection cluster = connect()) {
             if (touch != null) {
-                Topology topology = cluster.topology();
-                LifetimeCheck.requireKept("--touch", touch, topology, bucket());
-                touchesSet = BucketTypes.of(topology, bucket()) == BucketType.BUCKET_TYPE_SET;
+
+                LifetimeCheck.requireKept("--touch", touch, bucketType());
+                touchesSet = bucketType() == BucketType.BUCKET_TYPE_SET;
             }
             response = read(cluster, request.build());
-            severalItems = response.getSiblingsCount() > 1
-                    && BucketTypes.orSiblings(cluster, bucket()) == BucketType.BUCKET_TYPE_SET;
+            severalItems = response.getSiblingsCount() > 1 && bucketType() == BucketType.BUCKET_TYPE_SET;
         }
         List<Sibling> siblings = Siblings.ordered(response.getSiblingsList());
         if (options().json()) {

@@ -3,7 +3,6 @@ package dev.quorate.cli.key;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.proto.kv.v1.IncrementRequest;
@@ -66,9 +65,6 @@ public final class IncrCommand extends MutationCommand {
                 .setOptions(writeOptions())
                 .build();
         try (ClusterConnection cluster = connect()) {
-            if (ensureTtl) {
-                Levels.requireExactExpiry(cluster.topology(), "--ensure-ttl");
-            }
             IncrementResponse response = send(cluster, stubs -> stubs.kv().increment(request));
             String number = Long.toString(response.getValue());
             JsonObject json = key.json(bucket());

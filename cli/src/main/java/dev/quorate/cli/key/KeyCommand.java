@@ -15,9 +15,9 @@ import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Sibling;
-import java.time.Duration;
-import java.util.Collections;
+import dev.quorate.proto.kv.v1.Topology;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,9 +32,6 @@ abstract class KeyCommand extends KvctlCommand {
             "Read the key first, and let the new value expire when the present one does, or never if"
                     + " that has no expiry. --ttl then applies only if the key is absent.";
 
-    /** The node has just answered with an error, and knows the type without asking others. */
-    private static final Duration TYPE_PATIENCE = Duration.ofSeconds(3);
-
     @Option(
             names = {"-b", "--bucket"},
             paramLabel = "NAME",
@@ -45,7 +42,7 @@ abstract class KeyCommand extends KvctlCommand {
     private KeyArgument keys;
 
     private @Nullable ValueReader values;
-    private List<Endpoint> endpoints = List.of();
+    private @Nullable Topology topology;
 
     final String bucket() {
         if (!RawText.isUtf8(bucket)) {
@@ -55,24 +52,33 @@ abstract class KeyCommand extends KvctlCommand {
         return bucket;
     }
 
+    /** Asks for the topology first, which checks the level of the cluster. */
     final ClusterConnection connect() {
-        endpoints = Endpoint.of(options());
-        return new ClusterConnection(endpoints, options().timeout());
+        ClusterConnection cluster =
+                new ClusterConnection(Endpoint.of(options()), options().timeout());
+        try {
+            topology = cluster.topology();
+            return cluster;
+        } catch (CommandFailure failure) {
+            cluster.close();
+            throw failure;
+        }
     }
 
-    /** Asks for the bucket's type only here, so that a command which succeeds needs no second request. */
+    /** As of the last {@link #connect}. */
+    final Topology topology() {
+        return Objects.requireNonNull(topology);
+    }
+
+    final BucketType bucketType() {
+        return BucketTypes.of(topology(), bucket());
+    }
+
     @Override
     protected String fitted(String nextStep) {
-        if (endpoints.isEmpty() || !Advice.lowersQuorum(nextStep)) {
-            return nextStep;
-        }
-        Duration patience = Collections.min(List.of(options().timeout(), TYPE_PATIENCE));
-        try (ClusterConnection cluster = new ClusterConnection(endpoints, patience)) {
-            BucketType type = BucketTypes.of(cluster.topology(), bucket());
-            return Advice.forBucket(nextStep, type == BucketType.BUCKET_TYPE_LINEARIZABLE);
-        } catch (CommandFailure unanswered) {
-            return nextStep;
-        }
+        return topology == null || !Advice.lowersQuorum(nextStep)
+                ? nextStep
+                : Advice.forBucket(nextStep, bucketType() == BucketType.BUCKET_TYPE_LINEARIZABLE);
     }
 
     /** The key that an argument stands for. */

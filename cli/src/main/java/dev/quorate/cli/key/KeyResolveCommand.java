@@ -2,7 +2,6 @@ package dev.quorate.cli.key;
 
 import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -15,7 +14,6 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -79,21 +77,18 @@ public final class KeyResolveCommand extends WriteCommand {
         GetRequest read =
                 GetRequest.newBuilder().setBucket(bucket()).setKey(key.bytes()).build();
         try (ClusterConnection cluster = connect()) {
-            if (ttl != null) {
-                Levels.requireLifecycle(cluster.topology(), "--ttl");
-            }
             GetResponse found = read(cluster, read);
             List<Sibling> siblings = Siblings.ordered(found.getSiblingsList());
             if (siblings.isEmpty()) {
                 throw new CommandFailure(ExitCode.NOT_FOUND, "not found: " + key, null);
             }
-            requireSiblings(BucketTypes.orSiblings(cluster, bucket()));
+            requireSiblings(bucketType());
             Sibling chosen = merged == null ? picked(siblings) : merged;
             if (!chosen.hasValue()) {
                 return printResolved(key, delete(cluster, key, found.getContext(), false), found.getPartial());
             }
             if (ttl == null) {
-                Lifetimes.keep(merged == null ? List.of(chosen) : siblings, Instant.now(), writing);
+                Lifetimes.keep(merged == null ? List.of(chosen) : siblings, writing);
             }
             PutRequest resolved = PutRequest.newBuilder()
                     .setBucket(bucket())

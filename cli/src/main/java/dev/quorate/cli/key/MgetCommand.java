@@ -3,7 +3,6 @@ package dev.quorate.cli.key;
 import dev.quorate.cli.connect.Batches;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -100,7 +99,6 @@ public final class MgetCommand extends KeyCommand {
 
     private void readAtomically(
             ClusterConnection cluster, List<Key> keys, SortedMap<Integer, MultiGetResponse> outcomes) {
-        Levels.requireTransactions(cluster.topology());
         TransactGetRequest.Builder request = TransactGetRequest.newBuilder();
         keys.forEach(key -> request.addItemsBuilder().setBucket(bucket()).setKey(key.bytes()));
         cluster.call(Effect.READS, stubs -> stubs.kv().transactGet(request.build()))

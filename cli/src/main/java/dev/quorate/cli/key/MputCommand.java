@@ -18,7 +18,6 @@ import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +94,7 @@ public final class MputCommand extends KeyCommand {
         }
         try (ClusterConnection cluster = connect()) {
             if (ttl != null) {
-                LifetimeCheck.requireKept("--ttl", ttl, cluster.topology(), bucket());
+                LifetimeCheck.requireKept("--ttl", ttl, bucketType());
             }
             write(cluster, keepTtl ? keepExpiries(cluster, items, writing.build()) : items);
         }
@@ -133,7 +132,6 @@ public final class MputCommand extends KeyCommand {
                     Write.Builder write = item.write.toBuilder();
                     Lifetimes.keep(
                             outcome.getResponse().getSiblingsList(),
-                            Instant.now(),
                             write.getPutBuilder().getOptionsBuilder());
                     item.write = write.build();
                     kept.add(item);

@@ -2,11 +2,9 @@ package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.proto.kv.v1.Report;
-import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +36,10 @@ abstract class MutationCommand extends KeyCommand {
     }
 
     final <A> A send(ClusterConnection cluster, ClusterConnection.Call<A> write) {
-        Topology topology = cluster.topology();
-        Levels.requireTypes(topology, spec().qualifiedName());
+
         Duration ttl = ttl();
         if (ttl != null) {
-            LifetimeCheck.requireKept("--ttl", ttl, topology, bucket());
+            LifetimeCheck.requireKept("--ttl", ttl, bucketType());
         }
         return WriteCommand.written(cluster, write);
     }

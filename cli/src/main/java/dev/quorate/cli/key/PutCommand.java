@@ -3,7 +3,6 @@ package dev.quorate.cli.key;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
@@ -111,14 +110,8 @@ public final class PutCommand extends WriteCommand {
                 .setContext(seen)
                 .setOptions(writing);
         try (ClusterConnection cluster = connect()) {
-            if (ifCurrent) {
-                Levels.requireLifecycle(cluster.topology(), "--if-current");
-            }
             if (ttl != null) {
-                LifetimeCheck.requireKept("--ttl", ttl, cluster.topology(), bucket());
-            }
-            if (expires != null) {
-                Levels.requireExactExpiry(cluster.topology(), "--expires");
+                LifetimeCheck.requireKept("--ttl", ttl, bucketType());
             }
             if (keepTtl && !ifAbsent) {
                 keepExpiry(cluster, request);
@@ -151,6 +144,6 @@ public final class PutCommand extends WriteCommand {
                 .setOptions(QuorumOptions.readingLike(put.getOptions()))
                 .build();
         GetResponse found = readForExpiry(cluster, stubs -> stubs.kv().get(get));
-        Lifetimes.keep(found.getSiblingsList(), Instant.now(), put.getOptionsBuilder());
+        Lifetimes.keep(found.getSiblingsList(), put.getOptionsBuilder());
     }
 }

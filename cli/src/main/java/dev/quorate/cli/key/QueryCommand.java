@@ -3,7 +3,6 @@ package dev.quorate.cli.key;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.PartitionOption;
@@ -92,7 +91,7 @@ public final class QueryCommand extends ListingCommand {
                 .setOptions(quorum.options());
         if (partition.isSet()) {
             try (ClusterConnection cluster = connect()) {
-                request.setPrefix(partition.prefix(cluster.topology(), bucket()));
+                request.setPrefix(partition.prefix(topology(), bucket()));
             }
         }
         QueryRequest first = request.build();
@@ -101,9 +100,8 @@ public final class QueryCommand extends ListingCommand {
                         first.getAfter(),
                         last -> arguments(first, last),
                         terminal().err())) {
-            Topology topology = cluster.topology();
+            Topology topology = topology();
             listedKeys.learn(topology);
-            Levels.requireGroups(topology, "query");
             list(
                     (last, mostKeys) -> {
                         QueryRequest next = first.toBuilder()

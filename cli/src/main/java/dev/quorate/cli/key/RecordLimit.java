@@ -27,7 +27,6 @@ final class RecordLimit {
     }
 
     private static long limit(ClusterConnection cluster) {
-        int told = cluster.call(Effect.READS, Stubs::getTopology).getLimits().getMaxRecordBytes();
-        return told == 0 ? ByteSize.MAX_RECORD_BYTES : told;
+        return cluster.call(Effect.READS, Stubs::getTopology).getLimits().getMaxRecordBytes();
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.cli.key;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.PartitionOption;
@@ -82,9 +81,8 @@ public final class ScanCommand extends ListingCommand {
         try (ClusterConnection cluster = connect();
                 ScanPosition position =
                         new ScanPosition(arguments, resume, terminal().err())) {
-            Topology topology = cluster.topology();
+            Topology topology = topology();
             listedKeys.learn(topology);
-            Levels.requireLifecycle(topology, "scan");
             if (partition.isSet()) {
                 request.setPrefix(partition.prefix(topology, bucket()));
             }

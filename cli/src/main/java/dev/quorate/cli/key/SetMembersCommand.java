@@ -36,7 +36,7 @@ final class SetMembersCommand extends KeyCommand {
                 .build();
         try (ClusterConnection cluster = connect()) {
             GetResponse response = read(cluster, request);
-            BucketType type = BucketTypes.of(cluster.topology(), bucket());
+            BucketType type = bucketType();
             if (type != BucketType.BUCKET_TYPE_SET) {
                 throw BucketTypes.refusal(
                         bucket(),

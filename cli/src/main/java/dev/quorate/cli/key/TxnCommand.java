@@ -5,7 +5,6 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.rows.TransactionFile;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -75,7 +74,6 @@ public final class TxnCommand extends KeyCommand {
                             + "; nothing was written. Split it");
         }
         try (ClusterConnection cluster = connect()) {
-            Levels.requireTransactions(cluster.topology());
             print(request.getActionsList(), commit(cluster, request.build(), id));
         }
         return ExitCode.OK;

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.FeedFailures;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -121,9 +120,8 @@ public final class WatchCommand extends KeyCommand {
         ChangesRequest.Builder filters = filters();
         Pace pace = Pace.retrying(retries);
         try (ClusterConnection cluster = connect()) {
-            Topology topology = cluster.topology();
+            Topology topology = topology();
             listedKeys.learn(topology);
-            Levels.requireRunsAndChanges(topology, "watch");
             if (partition.isSet()) {
                 filters.setPrefix(partition.prefix(topology, bucket()));
             }

@@ -108,7 +108,7 @@ abstract class WriteCommand extends KeyCommand {
             say(
                     answer.report().getAlone()
                             ? "alone: more than half of the owners stored this write, and none held another value"
-                            : "not known to be alone: too few owners could confirm it, or the cluster is below level 3");
+                            : "not known to be alone: too few owners could confirm it");
         }
         return exitCode;
     }

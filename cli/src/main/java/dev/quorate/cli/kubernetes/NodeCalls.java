@@ -112,18 +112,10 @@ final class NodeCalls implements Closeable {
         GetClusterResponse view = stubs.getCluster();
         List<String> hintsFor =
                 stubs.hints().listHints(ListHintsRequest.getDefaultInstance()).getBacklogsList().stream()
-                        .filter(backlog -> isWorthWaiting(backlog, view))
+                        .filter(HintBacklog::getWorthWaiting)
                         .map(HintBacklog::getOwner)
                         .toList();
         return new Answer(view, stubs.getNodeStatus().getState().equals("READY"), hintsFor);
-    }
-
-    /** Release 1.3.0 does not say it. Its hints count while the owner has just started, which a heartbeat a second tells. */
-    private static boolean isWorthWaiting(HintBacklog backlog, GetClusterResponse view) {
-        return backlog.hasWorthWaiting()
-                ? backlog.getWorthWaiting()
-                : view.getMembersList().stream()
-                        .anyMatch(member -> member.getId().equals(backlog.getOwner()) && member.getHeartbeat() < 60);
     }
 
     private static Catalog catalog(Stubs stubs) {

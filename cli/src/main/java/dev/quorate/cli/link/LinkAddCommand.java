@@ -6,7 +6,6 @@ import dev.quorate.certificates.PemException;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -68,9 +67,6 @@ final class LinkAddCommand extends KvctlCommand {
                 .toList();
         try (AdminConnection admin = AdminConnection.of(options())) {
             GetClusterResponse cluster = ClusterChanges.cluster(admin);
-            if (authorityFile != null) {
-                Levels.requireSecurity(cluster, "--link-ca");
-            }
             AddLinkResponse added = LinkChanges.add(admin, name, peers, merge, authority);
             say(
                     added.getLinkedBack()

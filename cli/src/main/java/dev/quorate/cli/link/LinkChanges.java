@@ -1,9 +1,7 @@
 package dev.quorate.cli.link;
 
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.ClusterChanges;
 import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.AddLinkRequest;
@@ -38,7 +36,6 @@ public final class LinkChanges {
     }
 
     private static <T> T change(AdminConnection admin, ClusterConnection.Call<T> call) {
-        Levels.requireKnown(ClusterChanges.cluster(admin));
         try {
             return admin.change(call);
         } catch (CommandFailure failure) {

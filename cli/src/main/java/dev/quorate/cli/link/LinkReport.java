@@ -3,8 +3,6 @@ package dev.quorate.cli.link;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.ClockReport;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Key;
@@ -26,9 +24,6 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
     private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
 
     public static LinkReport of(AdminConnection admin) {
-        if (!Levels.allowLinks(ClusterChanges.cluster(admin))) {
-            return new LinkReport(List.of(), List.of());
-        }
         Map<String, Map<String, Link>> byName = new LinkedHashMap<>();
         List<AdminConnection.Silent> silent = admin.askAll(Stubs::listLinks, (node, answer) -> {
             for (Link link : answer.getLinksList()) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "",
             "Nodes also do this by themselves, and serve meanwhile. The command takes one node at a time, and shows its progress."
                     + " After Ctrl-C, that node continues. Expired and deleted values take space until the node has removed them: the command says how much waits, and until when.",
-            "Needs level 7. Exits with 5 if a node restarts, with 8 if work is left after --for, and with 9 if only some nodes failed.",
+            "Exits with 5 if a node restarts, with 8 if work is left after --for, and with 9 if only some nodes failed.",
             "",
             "Example:",
             "  kvctl node compact n2"
@@ -66,7 +66,7 @@ public final class NodeCompactCommand extends KvctlCommand {
                 JsonObject json = new JsonObject();
                 json.addProperty("node", member.getId());
                 try {
-                    StorageReport before = compactableStatus(admin, member);
+                    StorageReport before = status(admin, member);
                     WaitingReport waiting = start(admin, member);
                     StorageReport after = noWait
                             ? status(admin, member)
@@ -110,16 +110,6 @@ public final class NodeCompactCommand extends KvctlCommand {
         if (!lines.isEmpty()) {
             say("next: once these records are removed, compact again, or leave their space to the nodes' own merges");
         }
-    }
-
-    private static StorageReport compactableStatus(AdminConnection admin, Member member) {
-        StorageReport before = status(admin, member);
-        if (!before.status().hasDiskUsage()) {
-            throw CommandFailure.precondition(
-                    member.getId() + " runs a release that cannot compact its data",
-                    "install this release on all nodes, and run: kvctl cluster upgrade");
-        }
-        return before;
     }
 
     private static WaitingReport start(AdminConnection admin, Member member) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 /** Explains the columns DATA and DISK of {@code cluster status}. */
 @Command(
         name = "status",
-        description = "Show what takes the disk space of nodes, and the progress of compactions and conversions.",
+        description = "Show what takes the disk space of nodes, and the progress of compactions.",
         footer = {
             "",
             StorageReport.COLUMNS
@@ -67,10 +67,6 @@ public final class NodeStatusCommand extends KvctlCommand {
 
     private static void addRow(Table table, String node, StorageReport storage) {
         String free = Quantities.bytes(storage.status().getDiskFreeBytes());
-        if (!storage.status().hasDiskUsage()) {
-            table.row(node, storage.data(), "-", "-", "-", "-", free, "-");
-            return;
-        }
         DiskUsage usage = storage.status().getDiskUsage();
         long garbage = usage.getInUseBytes() - usage.getLiveBytes() - usage.getLogBytes() - usage.getSpareBytes();
         table.row(

@@ -2,7 +2,6 @@ package dev.quorate.cli.redis;
 
 import dev.quorate.certificates.Pem;
 import dev.quorate.certificates.PemException;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
@@ -77,8 +76,6 @@ final class StartChecks {
     }
 
     static void cluster(TimedTopology cluster, List<String> buckets, Consumer<String> log) {
-        // Earlier nodes would ignore the expiry of each write.
-        Levels.requireExactExpiry(cluster.topology(), "kvctl redis");
         buckets.forEach(name -> bucket(name, cluster.bucket(name), log));
         int limitBytes = cluster.limits().getMaxRecordBytes();
         if (limitBytes < KeyState.LARGEST_RECORD_BYTES) {

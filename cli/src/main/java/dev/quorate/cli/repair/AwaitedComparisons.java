@@ -10,10 +10,11 @@ import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse.Peer;
 import dev.quorate.proto.admin.v1.Member;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The comparisons that {@code repair start} asks for. Each is done when an exchange that began after the request is complete. */
@@ -22,8 +23,8 @@ final class AwaitedComparisons {
 
     private final String onlyPeer;
 
-    /** For each node, its peers as they were before the request. */
-    private final Map<Member, Map<String, Peer>> before = new LinkedHashMap<>();
+    /** For each node, the peers whose comparison is not complete yet. */
+    private final Map<Member, Set<String>> awaited = new LinkedHashMap<>();
 
     /** @param onlyPeer empty for all */
     AwaitedComparisons(String onlyPeer) {
@@ -32,14 +33,14 @@ final class AwaitedComparisons {
 
     /** Call it before the node gets the request. */
     void expect(AdminConnection admin, Member member) {
-        Map<String, Peer> peers = new HashMap<>();
+        Set<String> peers = new HashSet<>();
         List<String> vacant = ClusterChanges.vacant(admin);
         for (Peer peer : peers(admin, member)) {
             if (onlyPeer.isEmpty() ? !vacant.contains(peer.getNode()) : onlyPeer.equals(peer.getNode())) {
-                peers.put(peer.getNode(), peer);
+                peers.add(peer.getNode());
             }
         }
-        before.put(member, peers);
+        awaited.put(member, peers);
     }
 
     /** @throws CommandFailure if a node is unreachable, or the time is up */
@@ -61,10 +62,9 @@ final class AwaitedComparisons {
 
     private int left(AdminConnection admin) {
         int left = 0;
-        for (Map.Entry<Member, Map<String, Peer>> node : before.entrySet()) {
+        for (Map.Entry<Member, Set<String>> node : awaited.entrySet()) {
             for (Peer now : peers(admin, node.getKey())) {
-                Peer then = node.getValue().get(now.getNode());
-                if (then == null || isComplete(then, now)) {
+                if (!node.getValue().contains(now.getNode()) || isComplete(now)) {
                     node.getValue().remove(now.getNode());
                 } else if (now.getState().equals("UNREACHABLE")) {
                     throw new CommandFailure(
@@ -80,14 +80,8 @@ final class AwaitedComparisons {
     }
 
     /** An exchange that was under way does not count: it may have passed a difference. A restart resets the counter. */
-    private static boolean isComplete(Peer then, Peer now) {
-        if (now.hasRepairPending()) {
-            return !now.getRepairPending() && now.getCompletedExchanges() > 0;
-        }
-        long since = now.getCompletedExchanges() - then.getCompletedExchanges();
-        return since < 0
-                ? now.getCompletedExchanges() > 0
-                : since >= (then.getState().equals("EXCHANGING") ? 2 : 1);
+    private static boolean isComplete(Peer now) {
+        return !now.getRepairPending() && now.getCompletedExchanges() > 0;
     }
 
     private static List<Peer> peers(AdminConnection admin, Member member) {

@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Losses;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.link.LinkSummary;
@@ -57,16 +56,13 @@ public final class RepairStatusCommand extends KvctlCommand {
         boolean linked = false;
         List<String> damage = new ArrayList<>();
         try (AdminConnection admin = AdminConnection.of(options())) {
-            boolean mayHaveLinks = Levels.allowLinks(ClusterChanges.cluster(admin));
             for (Member member : ClusterChanges.withDisks(admin)) {
                 try {
                     GetRepairStatusResponse status = admin.callAt(
                             member.getAdminAddress(),
                             stubs -> stubs.repair().getRepairStatus(GetRepairStatusRequest.getDefaultInstance()));
-                    List<Link> links = mayHaveLinks
-                            ? admin.callAt(member.getAdminAddress(), Stubs::listLinks)
-                                    .getLinksList()
-                            : List.of();
+                    List<Link> links = admin.callAt(member.getAdminAddress(), Stubs::listLinks)
+                            .getLinksList();
                     linked |= !links.isEmpty();
                     links.forEach(link -> row(comparisons, member.getId(), link));
                     well &= status.getRecoveringSlots() == 0;

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
@@ -79,10 +78,7 @@ abstract class RescueCommand<P> extends KvctlCommand {
                 .build();
         for (Member node : ClusterChanges.withDisks(admin)) {
             try {
-                // Nodes of earlier releases lack the service, and report no keys.
-                if (admin.callAt(node.getAdminAddress(), Stubs::getCluster).getRescuedKeys() > 0) {
-                    pagesOf(admin, node, selection);
-                }
+                pagesOf(admin, node, selection);
             } catch (CommandFailure failure) {
                 fallsShort(node.getId() + " did not answer, and may have more: " + failure.text());
             }

@@ -18,7 +18,6 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** The parts with one id, from their beginning to the nodes' verdict. */
 final class SnapshotAttempt {
@@ -64,14 +63,10 @@ final class SnapshotAttempt {
     /**
      * Returns when each member has taken its part, or has failed.
      *
-     * @param hold for so long transactions wait for the cut of all parts; null if the cluster has none
+     * @param hold for so long transactions wait for the cut of all parts
      * @return false if that was too short, so that the parts do not count
      */
-    boolean take(Collection<String> members, boolean forUpload, @Nullable Duration hold) throws InterruptedException {
-        if (hold == null) {
-            await(begin(members, forUpload));
-            return true;
-        }
+    boolean take(Collection<String> members, boolean forUpload, Duration hold) throws InterruptedException {
         Set<String> flushed =
                 step(members, HoldSnapshotRequest.Step.STEP_FLUSH, hold).keySet();
         // No part is cut before all nodes hold, and no node is released before all parts are cut (transactions.md M12).

@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.MetricsFile;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -97,7 +96,6 @@ final class SnapshotCreateCommand extends KvctlCommand {
                 : new MetricsFile(terminal().workingDirectory().resolve(metricsFile), "snapshot");
         try (SignalAsInterrupt ignored = new SignalAsInterrupt();
                 AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireRunsAndChanges(admin.topology(), "snapshot create");
             if (upload) {
                 return upload(admin, metrics);
             }

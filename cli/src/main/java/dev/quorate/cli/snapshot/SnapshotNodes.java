@@ -14,6 +14,7 @@ import dev.quorate.proto.admin.v1.ListSnapshotsRequest;
 import dev.quorate.proto.admin.v1.ListSnapshotsResponse;
 import dev.quorate.proto.admin.v1.SnapshotServiceGrpc;
 import dev.quorate.proto.admin.v1.StoredSnapshot;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -123,14 +124,11 @@ final class SnapshotNodes implements AutoCloseable {
             try {
                 return call.apply(stubs.snapshots().withDeadlineAfter(limit));
             } catch (StatusRuntimeException failed) {
-                throw switch (failed.getStatus().getCode()) {
-                    case UNIMPLEMENTED ->
-                        new CommandFailure(ExitCode.FAILURE, "it runs a release without snapshots", null, failed);
-                    case DEADLINE_EXCEEDED ->
-                        new CommandFailure(
-                                ExitCode.DEADLINE, "no answer within " + DurationConverter.text(limit), null, failed);
-                    default -> failed;
-                };
+                if (failed.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                    throw new CommandFailure(
+                            ExitCode.DEADLINE, "no answer within " + DurationConverter.text(limit), null, failed);
+                }
+                throw failed;
             }
         });
     }

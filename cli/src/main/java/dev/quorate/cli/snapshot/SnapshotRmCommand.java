@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Exits with 9 if a node does not answer. That node keeps its part until you run the command again.",
             "",
-            "With --stored, a name that fits both an incomplete upload and a complete snapshot deletes only the incomplete upload. A node of release 1.3.0 deletes both.",
+            "With --stored, a name that fits both an incomplete upload and a complete snapshot deletes only the incomplete upload.",
             "",
             "Examples:",
             "  kvctl snapshot rm friday",

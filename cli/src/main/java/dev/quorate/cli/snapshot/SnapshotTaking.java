@@ -3,7 +3,6 @@ package dev.quorate.cli.snapshot;
 import dev.quorate.cli.cluster.MoveProgress;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
@@ -158,8 +157,7 @@ final class SnapshotTaking {
             if (holdLapsed) {
                 hold = Collections.min(List.of(hold.multipliedBy(2), MAX_HOLD));
             }
-            holdLapsed =
-                    !attempt.take(owners, order.forUpload(), cluster.getLevel() >= Levels.TRANSACTIONS ? hold : null);
+            holdLapsed = !attempt.take(owners, order.forUpload(), hold);
             if (holdLapsed) {
                 return null;
             }

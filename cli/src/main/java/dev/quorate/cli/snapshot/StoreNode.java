@@ -139,8 +139,7 @@ final class StoreNode {
         try {
             return connection.call(
                     ClusterConnection.Effect.READS,
-                    StoreProblems.ofThisRelease(
-                            stubs -> call.apply(stubs.snapshotStore().withDeadlineAfter(limit))));
+                    stubs -> call.apply(stubs.snapshotStore().withDeadlineAfter(limit)));
         } catch (CommandFailure failure) {
             // A channel that has failed would refuse the next call without trying.
             disconnect();

@@ -5,7 +5,6 @@ import com.google.protobuf.Timestamp;
 import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.WriteOptions;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
@@ -36,7 +35,7 @@ public final class Lifetimes {
     }
 
     /** Gives a put the expiry of the value that lives longest. Without a value among the siblings, the options stay as they are. */
-    public static void keep(List<Sibling> siblings, Instant now, WriteOptions.Builder options) {
+    public static void keep(List<Sibling> siblings, WriteOptions.Builder options) {
         Sibling longest = siblings.stream()
                 .filter(Sibling::hasValue)
                 .max(Comparator.comparingLong(Lifetimes::endSeconds))
@@ -45,27 +44,17 @@ public final class Lifetimes {
             return;
         }
         if (longest.hasExpireTime()) {
-            // Nodes of earlier releases ignore kept_expiry, and would store the value for ever without expire_after.
-            options.setKeptExpiry(KeptExpiry.newBuilder().setExpireTime(longest.getExpireTime()))
-                    .setExpireAfter(remaining(longest, now));
+            options.setKeptExpiry(KeptExpiry.newBuilder().setExpireTime(longest.getExpireTime()));
         } else {
-            options.setKeptExpiry(KeptExpiry.getDefaultInstance()).clearExpireAfter();
+            options.setKeptExpiry(KeptExpiry.getDefaultInstance());
         }
+        options.clearExpireAfter();
     }
 
     /** Since the epoch and rounded up; the largest long for a value that does not expire. */
     public static long endSeconds(Sibling sibling) {
         Timestamp end = sibling.getExpireTime();
         return sibling.hasExpireTime() ? end.getSeconds() + (end.getNanos() == 0 ? 0 : 1) : Long.MAX_VALUE;
-    }
-
-    /** What is left to a value that expires, by the clock of this machine; at least the second that nodes require. */
-    public static Duration remaining(Sibling sibling, Instant now) {
-        // Nodes round the present time up to a second before they add a lifetime.
-        long seconds = endSeconds(sibling) - now.getEpochSecond() - (now.getNano() == 0 ? 0 : 1);
-        return Duration.newBuilder()
-                .setSeconds(Math.max(1, Math.min(LONGEST_SECONDS, seconds)))
-                .build();
     }
 
     /** As the command line takes it, in the largest unit that divides it. */

@@ -59,12 +59,8 @@ final class TopJson {
             json.addProperty("diskUsed", load.getDiskUsed());
             json.addProperty("liveDataBytes", load.getDataBytes());
             fitness.addTo(json, node.getId());
-            if (load.hasClock()) {
-                ClockReport.addTo(json, load.getClock());
-            }
-            if (load.getDiskInUseBytes() > 0) {
-                json.addProperty("diskInUseBytes", load.getDiskInUseBytes());
-            }
+            ClockReport.addTo(json, load.getClock());
+            json.addProperty("diskInUseBytes", load.getDiskInUseBytes());
         }
         return json;
     }

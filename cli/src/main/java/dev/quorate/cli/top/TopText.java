@@ -80,7 +80,7 @@ final class TopText {
                         moves,
                         Quantities.bytes(load.getDataBytes()),
                         disk(load, wide),
-                        load.hasFitness() ? load.getFitness().getSharePercent() + " %" : "-",
+                        load.getFitness().getSharePercent() + " %",
                         plain(node.getNote()));
             } else {
                 table.row(
@@ -101,12 +101,10 @@ final class TopText {
         return table;
     }
 
-    /** The node's files, which earlier releases do not report, and how full the disk is. */
+    /** The node's files, and how full the disk is. */
     private static String disk(NodeLoad load, boolean wide) {
         String full = format("%.0f %%", 100 * load.getDiskUsed());
-        return !wide || load.getDiskInUseBytes() == 0
-                ? full
-                : Quantities.bytes(load.getDiskInUseBytes()) + ", " + full + " full";
+        return wide ? Quantities.bytes(load.getDiskInUseBytes()) + ", " + full + " full" : full;
     }
 
     private static String lines(Problem problem) {

@@ -53,7 +53,7 @@ final class UserAddCommand extends UserCommand {
             user.addTokensBuilder().setSha256(token.sha256());
         }
         CreateUserRequest request = CreateUserRequest.newBuilder().setUser(user).build();
-        try (AdminConnection admin = connect()) {
+        try (AdminConnection admin = AdminConnection.of(options())) {
             Optional<User> anonymous = list(admin).stream()
                     .filter(each -> each.getName().equals(ANONYMOUS))
                     .findFirst();

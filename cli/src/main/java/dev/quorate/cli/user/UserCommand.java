@@ -2,7 +2,6 @@ package dev.quorate.cli.user;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -37,17 +36,6 @@ abstract class UserCommand extends KvctlCommand {
                 name.matches("[A-Za-z0-9._@-]{1,64}") && !name.startsWith("qt_"),
                 "a user's name must be 1 to 64 of A-Z a-z 0-9 . _ @ -, and not begin with qt_");
         return name;
-    }
-
-    final AdminConnection connect() {
-        AdminConnection admin = AdminConnection.of(options());
-        try {
-            Levels.requireUsers(admin.topology(), "user " + spec().name());
-            return admin;
-        } catch (CommandFailure tooLow) {
-            admin.close();
-            throw tooLow;
-        }
     }
 
     static List<User> list(AdminConnection admin) {

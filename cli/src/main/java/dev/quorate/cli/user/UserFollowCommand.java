@@ -2,7 +2,6 @@ package dev.quorate.cli.user;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.link.LinkReport;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -50,7 +49,6 @@ final class UserFollowCommand extends KvctlCommand {
                 .setReplace(replace)
                 .build();
         try (AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireCatalogs(admin.topology(), "user follow");
             if (!stop) {
                 awaitLink(admin);
             }

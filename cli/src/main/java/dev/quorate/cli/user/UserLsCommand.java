@@ -2,7 +2,6 @@ package dev.quorate.cli.user;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -20,7 +19,6 @@ final class UserLsCommand extends KvctlCommand {
     protected ExitCode run() {
         List<User> users;
         try (AdminConnection admin = AdminConnection.of(options())) {
-            Levels.requireUsers(admin.topology(), "user ls");
             users = UserCommand.list(admin);
         }
         if (options().json()) {

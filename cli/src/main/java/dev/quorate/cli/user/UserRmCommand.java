@@ -33,7 +33,7 @@ final class UserRmCommand extends UserCommand {
     protected ExitCode run() throws InterruptedException {
         DeleteUserRequest request =
                 DeleteUserRequest.newBuilder().setName(name()).build();
-        try (AdminConnection admin = connect()) {
+        try (AdminConnection admin = AdminConnection.of(options())) {
             User user = existing(admin);
             // The user anonymous has no tokens, so adding it again restores all of it.
             if (!name().equals(ANONYMOUS)) {

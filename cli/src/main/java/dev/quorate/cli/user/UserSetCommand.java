@@ -45,7 +45,7 @@ final class UserSetCommand extends UserCommand {
             throw CommandFailure.usage(
                     "no right is named; nothing was changed", "see the options: kvctl user set --help");
         }
-        try (AdminConnection admin = connect()) {
+        try (AdminConnection admin = AdminConnection.of(options())) {
             existing(admin);
             UpdateUserResponse updated = change(admin, users -> users.updateUser(request.build()));
             finish(admin, updated.getRingVersion(), updated.getUser(), null);

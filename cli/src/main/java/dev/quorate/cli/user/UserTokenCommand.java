@@ -51,7 +51,7 @@ final class UserTokenCommand extends UserCommand {
                 "--revoke takes the number of a token; see 'kvctl user ls'");
         CommandFailure.require(out == null || revoked == null, "--revoke makes no token: leave out --out");
         NewFile file = NewFile.named(out, terminal());
-        try (AdminConnection admin = connect()) {
+        try (AdminConnection admin = AdminConnection.of(options())) {
             existing(admin);
             if (revoked == null) {
                 NewToken token = NewToken.draw();

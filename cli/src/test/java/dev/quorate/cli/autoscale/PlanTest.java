@@ -337,18 +337,6 @@ class PlanTest {
         assertThat(PlanCheck.objection(observed, List.of(leave), checked.build()))
                 .contains("n2 would hold 900 B, more than 85 % of its 1000 B");
 
-        // A node of release 1.1.0 does not check the disks itself.
-        GetClusterResponse.Builder small = observed.cluster().toBuilder();
-        small.getMembersBuilder(0).getWorkBuilder().setDiskBytes(1000);
-        GetPlanResponse.Builder full = plan.toBuilder();
-        full.getNodesBuilder(0).setSlotsIn(1).setPeakBytes(851);
-        assertThat(PlanCheck.objection(
-                        new ObservedState(
-                                observed.inventory(), small.build(), observed.decision(), null, observed.now()),
-                        List.of(leave),
-                        full.build()))
-                .contains("n1 would hold 851 B, more than 85 % of its 1000 B");
-
         cluster.nodes.get(4).died = null;
         assertThat(PlanCheck.objection(observed, List.of(leave), cluster.plan(List.of(leave))))
                 .contains("the plan would give slots to n5 too");

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Values are written as {@code a} or, with a life in milliseconds, as {@code a@5000}. */
 class ComparisonTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
-    private static final Comparison SECONDS = new Comparison(1000, 0, false);
+    private static final Comparison SECONDS = new Comparison(1000, false);
 
     @ParameterizedTest
     @CsvSource({
@@ -43,13 +43,13 @@ class ComparisonTest {
 
     @Test
     void aLinearizableKeyIsComparedToTheMillisecond() {
-        assertThat(new Comparison(1, 0, false).of(values("a@4200"), holding("a@5000"), NOW))
+        assertThat(new Comparison(1, false).of(values("a@4200"), holding("a@5000"), NOW))
                 .isEqualTo(Holding.OTHER);
     }
 
     @Test
     void aDefaultTtlExcusesOnlyAnExpiryThatTheRowLacks() {
-        Comparison withDefault = new Comparison(1000, 0, true);
+        Comparison withDefault = new Comparison(1000, true);
 
         assertThat(withDefault.of(values("a"), holding("a@5000"), NOW)).isEqualTo(Holding.EQUAL);
         assertThat(withDefault.of(values("a@9000"), holding("a@5000"), NOW)).isEqualTo(Holding.OTHER);

@@ -24,24 +24,15 @@ class CopyWritesTest {
 
     @Test
     void aShorterLifeNamesItsTime() {
-        WriteOptions options = replacing(living(3600), true);
+        WriteOptions options = replacing(living(3600));
 
         assertThat(options.getExpireTime()).isEqualTo(ORIGINAL.getExpireTime());
         assertThat(options.hasKeptExpiry()).isFalse();
     }
 
     @Test
-    void belowLevelEightAShorterLifeIsSentAsWhatRemains() {
-        assertThat(replacing(living(3600), false))
-                .isEqualTo(bucket(TypeName.linearizable).writeOptions().toBuilder()
-                        .setExpireAfter(
-                                com.google.protobuf.Duration.newBuilder().setSeconds(61))
-                        .build());
-    }
-
-    @Test
     void aLongerLifeIsKeptToTheMillisecond() {
-        assertThat(replacing(living(30), true).getKeptExpiry().getExpireTime()).isEqualTo(ORIGINAL.getExpireTime());
+        assertThat(replacing(living(30)).getKeptExpiry().getExpireTime()).isEqualTo(ORIGINAL.getExpireTime());
     }
 
     @Test
@@ -52,7 +43,7 @@ class CopyWritesTest {
             items.add(item("item" + number, number));
         }
 
-        List<UpdateSetRequest> updates = updates(items, List.of(), true);
+        List<UpdateSetRequest> updates = updates(items, List.of());
 
         assertThat(updates).extracting(UpdateSetRequest::getAddCount).containsExactly(1, 999);
         assertThat(updates.get(0).getOptions().hasExpireTime()).isFalse();
@@ -63,28 +54,20 @@ class CopyWritesTest {
     }
 
     @Test
-    void belowLevelEightASetTakesOneWriteForEachExpiry() {
-        assertThat(updates(List.of(item("a", 10), item("b", 20), item("c", 10)), List.of(), false))
-                .allMatch(update -> update.getAddExpireTimesCount() == 0)
-                .extracting(UpdateSetRequest::getAddCount)
-                .containsExactly(2, 1);
-    }
-
-    @Test
     void itemsThatTheRowLacksOrEndsEarlierAreRemoved() {
         List<Sibling> held = List.of(item("shorter", 90), item("longer", 10), item("gone", 10));
 
-        UpdateSetRequest update = updates(List.of(item("shorter", 50), item("longer", 50)), held, true)
-                .get(0);
+        UpdateSetRequest update =
+                updates(List.of(item("shorter", 50), item("longer", 50)), held).get(0);
 
         assertThat(update.getRemoveList().stream().map(ByteString::toStringUtf8))
                 .containsExactly("gone", "shorter");
     }
 
-    private static List<UpdateSetRequest> updates(List<Sibling> items, List<Sibling> present, boolean namesTimes) {
+    private static List<UpdateSetRequest> updates(List<Sibling> items, List<Sibling> present) {
         GetResponse held = GetResponse.newBuilder().addAllSiblings(present).build();
-        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false, namesTimes)
-                .of(WORD, Comparison.living(items, NOW), held, NOW).stream()
+        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false)
+                .of(WORD, Comparison.living(items, NOW), held).stream()
                         .map(write -> write.getUpdateSet())
                         .toList();
     }
@@ -102,11 +85,11 @@ class CopyWritesTest {
                 .build());
     }
 
-    private static WriteOptions replacing(Sibling present, boolean namesTimes) {
+    private static WriteOptions replacing(Sibling present) {
         GetResponse held =
                 GetResponse.newBuilder().addSiblings(present).setContext(WORD).build();
-        return new CopyWrites(bucket(TypeName.linearizable), CopyWrites.LongLife.REFUSED, false, namesTimes)
-                .of(WORD, Map.of(WORD, ORIGINAL), held, NOW)
+        return new CopyWrites(bucket(TypeName.linearizable), CopyWrites.LongLife.REFUSED, false)
+                .of(WORD, Map.of(WORD, ORIGINAL), held)
                 .get(0)
                 .getPut()
                 .getOptions();

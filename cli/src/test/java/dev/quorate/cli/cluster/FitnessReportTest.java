@@ -35,7 +35,7 @@ class FitnessReportTest {
     }
 
     @Test
-    void aNodeOfAnEarlierReleaseHasNoShare() {
+    void aNodeThatHasNotAnsweredHasNoShare() {
         assertThat(report.share("n3")).isEqualTo("-");
         assertThat(jsonOfThird()).isEqualTo("{}");
     }

@@ -155,7 +155,7 @@ class ClusterConnectionTest {
         }
     }
 
-    /** Nodes of earlier releases ignore the expected cluster id, so kvctl asks for theirs before the first request. */
+    /** kvctl asks for the id before the first request, and does not rely on the node to check it. */
     @Test
     void nodeThatDoesNotCheckMustIdentifyItselfIfItsProcessIsUnknown() {
         try (NamedNode earlier = new NamedNode("blog").withoutCheck()) {

@@ -58,7 +58,7 @@ final class NamedNode implements AutoCloseable {
         }
     }
 
-    /** As nodes of earlier releases. */
+    /** It does not check the id that a request expects. */
     NamedNode withoutCheck() {
         checks = false;
         return this;
@@ -113,6 +113,7 @@ final class NamedNode implements AutoCloseable {
             questions.incrementAndGet();
             answer.onNext(GetTopologyResponse.newBuilder()
                     .setTopology(Topology.newBuilder()
+                            .setLevel(11)
                             .setClusterId(clusterId)
                             .addNodes(Topology.Node.newBuilder()
                                     .setId("n1")

@@ -23,7 +23,7 @@ final class StartChecksTest {
         List<String> log = new ArrayList<>();
         StartChecks.cluster(
                 new TimedTopology(
-                        Topology.newBuilder().setLevel(8).addBuckets(bucket).build(),
+                        Topology.newBuilder().addBuckets(bucket).build(),
                         Limits.newBuilder().setMaxRecordBytes(maxRecordBytes).build(),
                         Duration.ZERO),
                 List.of(name),

@@ -17,11 +17,12 @@ class TopTextTest {
             .setName("shop")
             .setNode("n1")
             .setEpoch(7)
-            .setLevel(5)
+            .setLevel(12)
             .addNodes(node(
                     "n1",
                     NodeLoad.newBuilder()
                             .setGetsPerSecond(4120)
+                            .setFitness(NodeFitness.newBuilder().setSharePercent(100))
                             .setP99(Durations.fromMillis(2))
                             .putHints("n3", 1204)))
             .addNodes(node(
@@ -54,9 +55,9 @@ class TopTextTest {
     @Test
     void showsNodesLinksProblemsAndAutoscaling() {
         assertThat(TopText.of(LOAD, SortOrder.node, true)).isEqualTo("""
-                shop  3 nodes, ring 7, level 5, as n1 sees it
+                shop  3 nodes, ring 7, level 12, as n1 sees it
                 NODE  STATE   GETS/S  WRITES/S  P99     ERRORS/S  HINTS  MOVES  DATA    DISK               SHARE
-                n1    NORMAL  4,120   0         2.0 ms  0         1,204  0      0 B     0 %                -
+                n1    NORMAL  4,120   0         2.0 ms  0         1,204  0      0 B     0 B, 0 % full      100 %
                 n2    NORMAL  0       0.4       -       0         0      9      20 MiB  90 MiB, 31 % full  44 %
                 n3    DOWN    -       -         -       -         -      -      -       -                  -      for 40 s
 
