@@ -65,15 +65,6 @@ func TestJSONRefusesOnlyWhatItWouldChange(t *testing.T) {
 	}
 }
 
-func TestTheTimeLeftForOlderNodesStaysWithinTheirLimits(t *testing.T) {
-	for at, want := range map[time.Time]time.Duration{time.Unix(1, 0): time.Second, time.Now().Add(2 * maxTTL): maxTTL} {
-		left, kept := Options{KeepTTL: true}.expiryFields(expiry{at: at})
-		if left.AsDuration() != want || !kept.GetExpireTime().AsTime().Equal(at) {
-			t.Errorf("got %v and %v, want %v and %v", left, kept, want, at)
-		}
-	}
-}
-
 func TestABucketNameThatCannotBeEncodedIsNotSent(t *testing.T) {
 	bucket := NewBucket(seedless(t, Bytes()).client, "\xff", Bytes())
 	expectRefusal(t, bucket.Put(t.Context(), "key", nil), ReasonRequestInvalid)

@@ -146,13 +146,9 @@ func (w *attemptWindows) judge(until int64, result outcome) outcome {
 	return result
 }
 
-// nodeMillis returns the time that the node would give a write now, as far as its last message tells. It is 0
-// for nodes up to release 1.1.0.
+// nodeMillis returns the time that the node would give a write now, as far as its last message tells.
 func (p *pipeline) nodeMillis() int64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.timeMillis == 0 {
-		return 0
-	}
 	return p.timeMillis + max(p.leadMillis, time.Since(p.toldAt).Milliseconds())
 }

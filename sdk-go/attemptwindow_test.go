@@ -199,12 +199,9 @@ func TestTheTimeOfASilentNodeIsCarriedForward(t *testing.T) {
 	})
 }
 
-func TestOtherTypesAndEarlierNodesGetNoWindow(t *testing.T) {
+func TestOtherTypesGetNoWindow(t *testing.T) {
 	withTimes(t, func(t *testing.T, f *fakeCluster) {
-		f.nodes[0].set(func(b *behaviour) { b.timeMillis = 0 })
 		noError(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"))
-		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
-		noError(t, f.client.Bucket(typeSet).Add(t.Context(), "key", "item"))
-		f.expectWindows("0-0", "0-0", "0-0")
+		f.expectWindows("0-0")
 	})
 }

@@ -54,8 +54,9 @@ func (n *typedNode) fail(times int, reason string, then ...string) {
 func (n *typedNode) describe(topology *kvpb.Topology) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	topology.Level = oldestLevel - 1
 	if n.upgraded {
-		topology.Level = typesLevel
+		topology.Level = oldestLevel
 		topology.Buckets = append(topology.Buckets,
 			&kvpb.Topology_Bucket{Name: "carts", N: 1, Type: kvpb.BucketType_BUCKET_TYPE_SET},
 			&kvpb.Topology_Bucket{Name: "names", N: 1, Type: kvpb.BucketType_BUCKET_TYPE_LINEARIZABLE})

@@ -44,8 +44,6 @@ type call struct {
 	localOnly bool
 	// ofLease is true for the calls of a lease, which must not wait behind a backlog.
 	ofLease bool
-	// needsExactExpiry is true for an increment that sets or returns an expiry in a way that older nodes ignore.
-	needsExactExpiry bool
 	// departure is nil unless several writes share the request.
 	departure *departure
 	// node gets the next round, and in the end is the one that has answered. If it is set at the start,
@@ -148,24 +146,16 @@ func (c *call) prepare(ctx context.Context) *Error {
 	if c.size = proto.Size(c.request); c.size > maxRequestBytes && !isTransaction(c.request) {
 		return newError(ReasonValueTooLarge, "the request has %d bytes; nodes take at most 1 MiB", c.size)
 	}
-	needed, feature := levelFor(c.request)
-	if c.needsExactExpiry {
-		needed, feature = exactExpiryLevel, "EnsureTTL and IncrementWithResult"
-	}
 	// A client whose calls are all refused here would never hear of an upgrade, so it asks again.
-	if known := c.client.ring.Load(); known.epoch == 0 || known.level < needed || c.queriesNewBucket(known) {
+	// The level is 0 until the first ring.
+	if known := c.client.ring.Load(); known.level < oldestLevel || c.queriesNewBucket(known) {
 		if err, failed := errors.AsType[*Error](c.client.fetchRing(ctx, known, nil)); failed {
 			return err
 		}
 	}
-	level := c.client.ring.Load().level
-	if level < needed {
-		return newError(ReasonNotBuilt,
-			"%s need cluster level %d, not %d; run 'kvctl cluster upgrade'", feature, needed, level)
-	}
-	if level < expiryLevel && needsExpiryLevel(c.request) {
-		return newError(ReasonNotBuilt,
-			"TTL, Touch and IfCurrent need cluster level %d, not %d; run 'kvctl cluster upgrade'", expiryLevel, level)
+	if level := c.client.ring.Load().level; level < oldestLevel {
+		return newError(ReasonNotBuilt, "the cluster has level %d, and this SDK needs level %d; nothing was sent. "+
+			"Install Quorate %s on all nodes, and run 'kvctl cluster upgrade'", level, oldestLevel, oldestRelease)
 	}
 	return nil
 }

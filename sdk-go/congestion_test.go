@@ -90,19 +90,16 @@ func (m *member) isBusy(work time.Duration) {
 }
 
 func TestTheBacklogOfABusyNodeWaitsInTheClient(t *testing.T) {
-	for _, hidden := range []bool{false, true} {
-		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
-			f.nodes[0].isBusy(400 * ms)
-			f.nodes[0].set(func(b *behaviour) { b.hidesBacklog = hidden })
-			gets := f.gets(200, "key", 5*time.Second)
-			f.pass(390 * ms)
-			expectEqual(t, f.counts(), [3]int{minLimitCalls, 0, 0})
-			expectEqual(t, f.nodes[0].takePings(), 4)
-			gets.wait()
-			expectEqual(t, gets.failed.Load(), 0)
-			expectEqual(t, f.counts(), [3]int{200 - minLimitCalls, 0, 0})
-		})
-	}
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].isBusy(400 * ms)
+		gets := f.gets(200, "key", 5*time.Second)
+		f.pass(390 * ms)
+		expectEqual(t, f.counts(), [3]int{minLimitCalls, 0, 0})
+		expectEqual(t, f.nodes[0].takePings(), 4)
+		gets.wait()
+		expectEqual(t, gets.failed.Load(), 0)
+		expectEqual(t, f.counts(), [3]int{200 - minLimitCalls, 0, 0})
+	})
 }
 
 func TestTheLimitGrowsWithSuccessesAndNotWithRefusals(t *testing.T) {
@@ -221,7 +218,7 @@ func TestAnOverdueGetOnALivelyStreamIsRepeatedAfterAPing(t *testing.T) {
 func TestSilenceBeginsAfterTheRoundTrip(t *testing.T) {
 	const roundTrip = 600 * ms
 	p := newPulse(0)
-	p.greet(true, 0)
+	p.greet(0)
 	p.hear(true, false, roundTrip)
 	p.pingForRoom(time.Second)
 	p.hearBytes(1000, 2*time.Second)

@@ -60,7 +60,7 @@ func (b Bucket[T]) isAlone(ctx context.Context, m mutation, report *kvpb.Report)
 	if report.GetContested() {
 		return false, nil
 	}
-	if report.GetAlone() || b.client.ring.Load().level < expiryLevel {
+	if report.GetAlone() {
 		return true, nil
 	}
 

@@ -104,8 +104,7 @@ func grpcError(address string, err error, fallback string) *Error {
 // unaryError translates the failure of a call at a node that has greeted, and so offers the service.
 func unaryError(address string, err error) *Error {
 	if s := status.Convert(err); s.Code() == codes.Unimplemented && len(s.Details()) == 0 {
-		return newError(ReasonNotBuilt, "%s does not know this call, because it runs an earlier release; "+
-			"restart all nodes with the new release, then run 'kvctl cluster upgrade'", address)
+		return newError(ReasonNotBuilt, "%s does not know this call; check that all proxies on the way pass it on", address)
 	}
 	return grpcError(address, err, ReasonConnectionLost)
 }

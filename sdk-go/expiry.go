@@ -50,10 +50,7 @@ func (o Options) expiryFields(current expiry) (*durationpb.Duration, *kvpb.KeptE
 	case o.KeepTTL && current.never:
 		return nil, &kvpb.KeptExpiry{}
 	case o.KeepTTL && !current.at.IsZero():
-		// Older nodes do not know KeptExpiry, and use the time that is left instead.
-		left := min(max(time.Until(current.at), time.Second), maxTTL)
-		roundedUp := (left + time.Second - 1).Truncate(time.Second)
-		return durationpb.New(roundedUp), &kvpb.KeptExpiry{ExpireTime: timestamppb.New(current.at)}
+		return nil, &kvpb.KeptExpiry{ExpireTime: timestamppb.New(current.at)}
 	case o.TTL != 0:
 		return durationpb.New(o.TTL), nil
 	}

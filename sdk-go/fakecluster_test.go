@@ -60,9 +60,7 @@ type member struct {
 }
 
 type behaviour struct {
-	// earlier makes it a node of a release without pings.
-	earlier bool
-	dead    bool
+	dead bool
 	// foreign makes it greet as a node of another cluster.
 	foreign bool
 	// contests reports each put as one that has met a rival.
@@ -74,8 +72,8 @@ type behaviour struct {
 	// workOf replaces work for gets of these keys.
 	workOf map[string]time.Duration
 	share  *uint32
-	// Its pongs report backlog, unless it hides that like a node up to release 1.3.0.
-	backlog, hidesBacklog bool
+	// Its pongs report backlog.
+	backlog bool
 	// bytesPerMilli, unless it is 0, is the speed of its later connections in each direction.
 	bytesPerMilli int
 	// Every get finds value, unless that is nil.
@@ -289,7 +287,7 @@ func (f *fakeCluster) forget(resets bool) []*link {
 }
 
 func (f *fakeCluster) topology() *kvpb.Topology {
-	topology := &kvpb.Topology{ClusterId: fakeClusterID, Epoch: 1, Level: transactionsLevel, HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
+	topology := &kvpb.Topology{ClusterId: fakeClusterID, Epoch: 1, Level: oldestLevel, HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
 	for _, m := range f.nodes {
 		topology.Nodes = append(topology.Nodes, &kvpb.Topology_Node{ClientAddress: m.address()})
 	}
@@ -396,7 +394,7 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 		response.TimeMillis, response.LeadMillis = m.behaves().timeMillis, m.behaves().leadMillis
 		_ = stream.SendMsg(response)
 	}
-	greeting := &kvpb.PipelineResponse_Greeting{ClusterId: fakeClusterID, Boot: 1, Pings: !m.behaves().earlier}
+	greeting := &kvpb.PipelineResponse_Greeting{ClusterId: fakeClusterID, Boot: 1, Pings: true}
 	if m.behaves().foreign {
 		greeting.ClusterId = "another"
 	}
@@ -428,9 +426,6 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 			m.pings++
 			m.cluster.mu.Unlock()
 			pong := &kvpb.PipelineResponse{Pong: true, Backlog: &b.backlog}
-			if b.hidesBacklog {
-				pong.Backlog = nil
-			}
 			answer(b.distance, pong)
 		}
 		for _, operation := range request.GetOperations() {

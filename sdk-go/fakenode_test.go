@@ -66,7 +66,7 @@ func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 		}
 		topology := &kvpb.Topology{
 			Epoch:    1,
-			Level:    expiryLevel,
+			Level:    oldestLevel,
 			HashSeed: fakeHashSeed,
 			Nodes:    []*kvpb.Topology_Node{{ClientAddress: f.address}},
 			Owners:   []uint32{0},
@@ -105,7 +105,7 @@ func (f fakeNode) servePipeline(stream grpc.ServerStream) error {
 	if f.admits != nil && !f.admits(token) {
 		return refusal(ReasonTokenUnknown)
 	}
-	response := &kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1}}
+	response := &kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1, Pings: true}}
 	for {
 		if err := stream.SendMsg(response); err != nil {
 			return err
@@ -116,7 +116,7 @@ func (f fakeNode) servePipeline(stream grpc.ServerStream) error {
 		} else if err != nil {
 			return err
 		}
-		response = &kvpb.PipelineResponse{}
+		response = &kvpb.PipelineResponse{Pong: len(request.GetOperations()) == 0}
 		for _, operation := range request.GetOperations() {
 			response.Outcomes = append(response.Outcomes, f.answer(operation, token))
 		}

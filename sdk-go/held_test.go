@@ -59,15 +59,14 @@ func TestAWriteIsHeldAfterASecondOnEitherClock(t *testing.T) {
 	began := moment{0, time.Unix(100, 0)}
 	for _, test := range []struct {
 		monotonic, wall time.Duration
-		pings, sent     bool
+		sent            bool
 	}{
-		{time.Second, time.Second, true, true},
-		{0, time.Second + ms, true, false},
-		{time.Second + ms, -time.Hour, true, false},
-		{time.Hour, time.Hour, false, true},
+		{time.Second, time.Second, true},
+		{0, time.Second + ms, false},
+		{time.Second + ms, -time.Hour, false},
 	} {
 		p := newPulse(0)
-		p.greet(test.pings, 0)
+		p.greet(0)
 		p.hear(true, false, 0)
 		p.prove(began)
 		expectEqual(t, p.demandProof(proofLifetime, moment{test.monotonic, began.wall.Add(test.wall)}), test.sent)

@@ -21,13 +21,13 @@ type IncrementResult struct {
 // number. The amount may be negative. An absent key counts as 0, and [Options.TTL] applies only then,
 // unless [Options.EnsureTTL] is set. The result is unique only in a linearizable bucket.
 func (b Bucket[T]) Increment(ctx context.Context, key string, amount int64) (int64, error) {
-	response, err := b.increment(ctx, key, amount, b.options.EnsureTTL)
+	response, err := b.increment(ctx, key, amount)
 	return response.GetValue(), err
 }
 
 // IncrementWithResult is like [Bucket.Increment], and also returns the key's expiry.
 func (b Bucket[T]) IncrementWithResult(ctx context.Context, key string, amount int64) (IncrementResult, error) {
-	response, err := b.increment(ctx, key, amount, true)
+	response, err := b.increment(ctx, key, amount)
 	result := IncrementResult{Value: response.GetValue()}
 	if response.GetExpireTime() != nil {
 		result.ExpiresAt = response.GetExpireTime().AsTime()
@@ -36,7 +36,7 @@ func (b Bucket[T]) IncrementWithResult(ctx context.Context, key string, amount i
 	return result, err
 }
 
-func (b Bucket[T]) increment(ctx context.Context, key string, amount int64, needsExactExpiry bool) (*kvpb.IncrementResponse, error) {
+func (b Bucket[T]) increment(ctx context.Context, key string, amount int64) (*kvpb.IncrementResponse, error) {
 	options, err := b.changeOptions(key)
 	if err != nil {
 		return nil, err
@@ -45,6 +45,5 @@ func (b Bucket[T]) increment(ctx context.Context, key string, amount int64, need
 	increment := b.newCall(key, &kvpb.IncrementRequest{
 		Bucket: b.name, Key: []byte(key), Amount: amount, Options: options, EnsureExpiry: b.options.EnsureTTL,
 	}, retryTerms{})
-	increment.needsExactExpiry = needsExactExpiry
 	return run[*kvpb.IncrementResponse](ctx, &increment)
 }

@@ -175,7 +175,7 @@ func TestEntriesOfScansAndWatchesHaveThePartsOfTheirKeys(t *testing.T) {
 	var recreated atomic.Bool
 	bucket := fakeNode{
 		describe: func(topology *kvpb.Topology) {
-			if topology.Level = queryLevel; recreated.Load() {
+			if recreated.Load() {
 				withSeparator(topology)
 			}
 		},

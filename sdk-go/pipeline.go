@@ -133,7 +133,7 @@ func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Durat
 	p.watchdog = time.AfterFunc(time.Hour, p.watch)
 	p.watchdog.Stop()
 	p.deliver(&first)
-	pulse.greet(first.GetGreeting().GetPings(), n.client.now())
+	pulse.greet(n.client.now())
 	go p.receive(streamCtx)
 	return p, nil
 }
@@ -187,13 +187,11 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 		request = withCallAge(request, time.Since(a.doubtSince))
 	}
 	if a.windows != nil {
-		if now := p.nodeMillis(); now != 0 {
-			delay := roundTrip.Milliseconds() + transfer
-			request, a.until = a.windows.open(request, now, delay)
-			extra := a.windows.extraMillis(delay)
-			a.extraMillis.Store(extra)
-			a.overdueAt.Store(int64(endOfPatience + time.Duration(extra)*time.Millisecond))
-		}
+		delay := roundTrip.Milliseconds() + transfer
+		request, a.until = a.windows.open(request, p.nodeMillis(), delay)
+		extra := a.windows.extraMillis(delay)
+		a.extraMillis.Store(extra)
+		a.overdueAt.Store(int64(endOfPatience + time.Duration(extra)*time.Millisecond))
 	}
 	if request == nil {
 		a.reject(newError(ReasonInterrupted, "an earlier attempt has succeeded"))
@@ -307,7 +305,7 @@ func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.M
 			return
 		}
 		if p.outstanding() == 0 {
-			// No late answer can come, so a node without pings would stay silent for good.
+			// No late answer can come, so the time from now on is no silence.
 			p.pulse.forgive()
 		}
 		a.finish(p.boot, nil, unaryError(p.node.address, err))
@@ -383,8 +381,8 @@ func (p *pipeline) advanceLimit(message *kvpb.PipelineResponse) {
 	if !message.GetPong() {
 		return
 	}
-	p.pulse.noteBacklog(message.Backlog)
-	if message.Backlog != nil && !message.GetBacklog() {
+	p.pulse.noteBacklog(message.GetBacklog())
+	if !message.GetBacklog() {
 		p.limit.release()
 	}
 }

@@ -44,12 +44,13 @@ type pulse struct {
 	// lagsFrom is the time from which the lag exceeds lagFloor, unless the node answers before.
 	lagsFrom atomic.Int64
 
-	mu          sync.Mutex
-	offersPings bool
-	pingOpen    bool
-	pingedAt    time.Duration
+	mu sync.Mutex
+	// takesPings is true from the greeting until the stream takes no more messages.
+	takesPings bool
+	pingOpen   bool
+	pingedAt   time.Duration
 	// lowest is the time of the fastest ping, which is due to the distance. Until the first pong, the time
-	// of the greeting stands in for it. It is 0 for a node without pings.
+	// of the greeting stands in for it.
 	lowest   time.Duration
 	measured bool
 	// lastLag is the time of the last answered ping, less the lowest.
@@ -57,8 +58,8 @@ type pulse struct {
 	// lastPingedAt is the time at which that ping has left.
 	lastPingedAt time.Duration
 	pongedAt     time.Duration
-	// backlog is what the last pong has said. It is nil for nodes up to release 1.3.0.
-	backlog *bool
+	// backlog is what the last pong has said.
+	backlog bool
 	// heardAt is the time of the last message, or part of one.
 	heardAt           time.Duration
 	bytesSinceMessage int
@@ -78,14 +79,11 @@ func newPulse(now time.Duration) *pulse {
 }
 
 // greet records the greeting. The first ping shows what is normal for this connection.
-func (p *pulse) greet(offersPings bool, now time.Duration) {
+func (p *pulse) greet(now time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.offersPings = offersPings
-	if offersPings {
-		p.lowest = min(now-p.openedAt, silenceLimit)
-		p.sendPing(now)
-	}
+	p.takesPings, p.lowest = true, min(now-p.openedAt, silenceLimit)
+	p.sendPing(now)
 	p.greeted.Store(true)
 }
 
@@ -93,7 +91,7 @@ func (p *pulse) greet(offersPings bool, now time.Duration) {
 func (p *pulse) stopPings() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.offersPings, p.pingOpen = false, false
+	p.takesPings, p.pingOpen = false, false
 	p.publish()
 }
 
@@ -142,7 +140,7 @@ func (p *pulse) hearBytes(count int, now time.Duration) int {
 	return p.bytesSinceMessage
 }
 
-func (p *pulse) noteBacklog(backlog *bool) {
+func (p *pulse) noteBacklog(backlog bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.backlog = backlog
@@ -158,7 +156,7 @@ func (p *pulse) roundTrip() time.Duration {
 func (p *pulse) pingForRoom(now time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.offersPings && !p.pingOpen && p.backlog != nil && !*p.backlog {
+	if p.takesPings && !p.pingOpen && !p.backlog {
 		p.sendPing(now)
 	}
 	p.pingIfAllowed(now)
@@ -169,11 +167,10 @@ func (p *pulse) pingForRoom(now time.Duration) {
 func (p *pulse) isPrompt(sentAt, overdueAt, now time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.offersPings {
+	if !p.takesPings {
 		return p.heardAt > sentAt
 	}
-	hasBacklog := p.backlog != nil && *p.backlog
-	prompt := overdueAt-p.lastPingedAt <= pingInterval && !hasBacklog && !p.lags(now)
+	prompt := overdueAt-p.lastPingedAt <= pingInterval && !p.backlog && !p.lags(now)
 	if !prompt {
 		p.pingIfAllowed(now)
 	}
@@ -185,7 +182,7 @@ func (p *pulse) isPrompt(sentAt, overdueAt, now time.Duration) bool {
 func (p *pulse) knowsLag(now time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.offersPings || p.measured && now-p.pongedAt <= pingInterval {
+	if !p.takesPings || p.measured && now-p.pongedAt <= pingInterval {
 		return true
 	}
 	p.pingIfAllowed(now)
@@ -205,12 +202,12 @@ func (p *pulse) proofAge(now moment) time.Duration {
 	return now.since(p.provenAt)
 }
 
-// demandProof reports whether the node has answered within that time, or offers no pings. Otherwise a ping
+// demandProof reports whether the node has answered within that time, or its stream takes no pings. Otherwise a ping
 // is open afterwards.
 func (p *pulse) demandProof(within time.Duration, now moment) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.offersPings || now.since(p.provenAt) <= within {
+	if !p.takesPings || now.since(p.provenAt) <= within {
 		return true
 	}
 	if !p.pingOpen {
@@ -244,7 +241,7 @@ func (p *pulse) lag(now time.Duration) time.Duration {
 	switch {
 	case p.pingOpen:
 		return max(p.lastLag, now-p.pingedAt-p.lowest)
-	case !p.offersPings && p.quietFor(now) >= silenceLimit:
+	case !p.takesPings && p.quietFor(now) >= silenceLimit:
 		return p.quietFor(now)
 	case p.lastLag > lagFloor:
 		p.pingIfAllowed(now)
@@ -278,7 +275,7 @@ func (p *pulse) isSilent(now time.Duration) bool {
 	if p.pingOpen {
 		return p.quietFor(now) >= p.lowest+silenceLimit
 	}
-	return !p.offersPings && p.quietFor(now) >= silenceLimit
+	return !p.takesPings && p.quietFor(now) >= silenceLimit
 }
 
 // pongOwedFor returns the time for which an open ping has been followed by nothing, and false if none is open.
@@ -316,7 +313,7 @@ func (p *pulse) quietFor(now time.Duration) time.Duration {
 }
 
 func (p *pulse) pingIfAllowed(now time.Duration) {
-	if p.offersPings && !p.pingOpen && now-p.pingedAt >= pingInterval {
+	if p.takesPings && !p.pingOpen && now-p.pingedAt >= pingInterval {
 		p.sendPing(now)
 	}
 }
@@ -343,7 +340,7 @@ func (p *pulse) publish() {
 		from = 0
 	case p.pingOpen:
 		from = p.pingedAt + p.lowest + lagFloor + time.Nanosecond
-	case !p.offersPings && p.quietSince != never:
+	case !p.takesPings && p.quietSince != never:
 		from = p.quietSince + silenceLimit
 	}
 	p.lagsFrom.Store(int64(from))

@@ -82,7 +82,7 @@ func TestADistantNodeIsNotLate(t *testing.T) {
 
 func TestADistantNodeIsNotLateDuringItsFirstPing(t *testing.T) {
 	p := newPulse(time.Second)
-	p.greet(true, time.Second+80*ms)
+	p.greet(time.Second + 80*ms)
 	expectEqual(t, p.lags(time.Second+160*ms), false)
 	expectEqual(t, p.lag(time.Second+190*ms), 30*ms)
 }
@@ -115,7 +115,7 @@ func TestAPageCountsAsAWaitingCallOnlyAfterHalfASecond(t *testing.T) {
 
 func TestOnlyAPongEndsAPing(t *testing.T) {
 	p := newPulse(0)
-	p.greet(true, 0)
+	p.greet(0)
 	p.hear(true, false, 2*ms)
 	p.expect(time.Second)
 	p.watch(time.Second + pingAfter)
@@ -123,32 +123,4 @@ func TestOnlyAPongEndsAPing(t *testing.T) {
 	expectEqual(t, p.lag(time.Second+50*ms), 38*ms)
 	p.hear(true, false, time.Second+60*ms)
 	expectEqual(t, p.lag(time.Second+70*ms), 48*ms)
-}
-
-func TestANodeWithoutPingsIsLateFromHalfASecondOfSilenceUntilItsNextMessage(t *testing.T) {
-	inCluster(t, func(t *testing.T, f *fakeCluster) {
-		f.nodes[0].set(func(b *behaviour) { b.earlier = true })
-		f.warmUp()
-		f.nodes[0].freeze(time.Second)
-		expectWithin(t, f.get(), silenceLimit, silenceLimit+10*ms)
-		f.get()
-		f.expectSeen("0", "1", "1")
-		f.pass(time.Second)
-		f.get()
-		f.expectSeen("0")
-		expectEqual(t, f.nodes[0].takePings(), 0)
-	})
-}
-
-func TestTheSilenceOfANodeWithoutPingsOutlastsShortCalls(t *testing.T) {
-	inCluster(t, func(t *testing.T, f *fakeCluster) {
-		f.nodes[0].set(func(b *behaviour) { b.earlier = true })
-		f.warmUp()
-		f.nodes[0].freeze(time.Hour)
-		ctx, cancel := context.WithTimeout(t.Context(), 300*ms)
-		defer cancel()
-		expectUnknown(t, f.client.Bucket(typeSiblings).Put(ctx, "key", "value"), ReasonDeadline)
-		f.pass(200 * ms)
-		expectEqual(t, f.get(), 0)
-	})
 }

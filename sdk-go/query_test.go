@@ -13,7 +13,7 @@ import (
 )
 
 func withSeparator(topology *kvpb.Topology) {
-	topology.Level, topology.Buckets[0].Separator = queryLevel, []byte("/")
+	topology.Buckets[0].Separator = []byte("/")
 }
 
 // queryNode has the keys a/1, a/2 and a/6. The page between them covers only deleted keys. It records the

@@ -9,23 +9,11 @@ import (
 	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// expiryLevel is the cluster level from which values can expire and all owners check conditions.
-const expiryLevel = 3
+// oldestLevel is the cluster level that all calls need. Nodes of a lower one may ignore the fields that they do not know.
+const oldestLevel = 11
 
-// typesLevel is the cluster level from which buckets have types.
-const typesLevel = 6
-
-// changesLevel is the cluster level from which buckets can have a change feed.
-const changesLevel = 7
-
-// exactExpiryLevel is the cluster level from which an increment can ensure an expiry, and returns it.
-const exactExpiryLevel = 8
-
-// queryLevel is the cluster level from which buckets can have a separator.
-const queryLevel = 8
-
-// transactionsLevel is the cluster level from which nodes run transactions.
-const transactionsLevel = 11
+// oldestRelease raises a cluster of any lower level to that one.
+const oldestRelease = "1.4.0"
 
 // writeRequest is the request of a put, a delete, an increment or a change of a set.
 type writeRequest interface {
@@ -92,30 +80,4 @@ func withCallAge(write proto.Message, age time.Duration) proto.Message {
 	millis := (age + time.Millisecond - 1).Milliseconds()
 	aged.GetOptions().CallAgeMillis = uint32(min(max(millis, 1), math.MaxInt32))
 	return aged
-}
-
-// needsExpiryLevel reports whether the request has an option that older nodes would silently ignore.
-func needsExpiryLevel(request proto.Message) bool {
-	switch request := request.(type) {
-	case *kvpb.GetRequest:
-		return request.GetTouch() != nil
-	case writeRequest:
-		return request.GetOptions().GetExpireAfter() != nil || request.GetOptions().GetIfCurrent()
-	}
-	return false
-}
-
-// levelFor returns the cluster level from which nodes know the request, and the feature that it belongs to.
-func levelFor(request proto.Message) (level uint32, feature string) {
-	switch request.(type) {
-	case *kvpb.IncrementRequest, *kvpb.UpdateSetRequest:
-		return typesLevel, "bucket types"
-	case *kvpb.ChangesRequest:
-		return changesLevel, "watches"
-	case *kvpb.QueryRequest:
-		return queryLevel, "queries"
-	case *kvpb.TransactWriteRequest, *kvpb.TransactGetRequest:
-		return transactionsLevel, "transactions"
-	}
-	return 0, ""
 }

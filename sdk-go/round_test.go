@@ -62,6 +62,9 @@ func TestWhatBecomesOfAWriteAtAFrozenNode(t *testing.T) {
 				}
 				noError(t, err)
 				got := f.received()
+				for _, each := range got {
+					each.request.(writeRequest).GetOptions().Window = nil // Each attempt has its own.
+				}
 				if len(got) != 2 || got[1].node != 1 || !proto.Equal(got[1].request, withCallAge(withNextAttempt(got[0].request), time.Since(began))) {
 					t.Errorf("got %v, want the same write as attempt 2 at the second owner", got)
 				}
@@ -289,7 +292,7 @@ func TestAReadIsHedgedAtANodeThatAnswersPingsAndAWriteWithoutAWindowIsNot(t *tes
 		expectEqual(t, f.client.Counters.Retries.Load(), 1)
 
 		noError(t, compareAndSet(t.Context(), f.client))
-		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
+		noError(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"))
 		f.expectSeen("0#1", "0#1")
 	})
 }
@@ -391,11 +394,9 @@ func TestALeaseOfTwoSecondsSurvivesAFaultOfItsFirstOwner(t *testing.T) {
 			m.cluster.pass(800 * ms)
 			m.announce(0)
 		},
-		"frozen, without pings": func(m *member) { m.freeze(time.Hour) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			inCluster(t, func(t *testing.T, f *fakeCluster) {
-				f.nodes[0].set(func(b *behaviour) { b.earlier = name == "frozen, without pings" })
 				f.warmUp()
 				lease, err := f.client.Bucket(typeLinearizable).Lease(t.Context(), "key", 2*time.Second)
 				noError(t, err)

@@ -27,12 +27,15 @@ func (f *fakeCluster) batch(bucket string, writes bool) time.Duration {
 	return time.Since(began)
 }
 
+// batchTransfer is the time that the windows of a batch's writes allow for their message.
+const batchTransfer = 2 * ms
+
 func TestABatchLeavesASilentNodeWithoutBudget(t *testing.T) {
-	for _, writes := range []bool{false, true} {
+	for writes, takes := range map[bool]time.Duration{false: silenceLimit, true: silenceLimit + batchTransfer} {
 		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 			f.useUpBudget()
 			f.nodes[0].freeze(time.Hour)
-			expectEqual(t, f.batch(typeLatest, writes), silenceLimit)
+			expectEqual(t, f.batch(typeLatest, writes), takes)
 			expectEqual(t, len(f.seen()), minLimitCalls+maxConcurrentKeys)
 			expectEqual(t, f.client.Counters.FreeMoves.Load(), minLimitCalls)
 			expectEqual(t, f.client.Counters.Redials.Load(), 0)
@@ -46,7 +49,7 @@ func TestABatchLeavesASilentNodeForOwnersThatLag(t *testing.T) {
 		f.nodes[0].freeze(time.Hour)
 		f.nodes[1].freeze(480 * ms)
 		f.nodes[2].freeze(480 * ms)
-		expectEqual(t, f.batch(typeLatest, true), silenceLimit)
+		expectEqual(t, f.batch(typeLatest, true), silenceLimit+batchTransfer)
 	})
 }
 

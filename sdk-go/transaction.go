@@ -160,9 +160,6 @@ func inAction(index int, key string, mistake *Error) error {
 // withStartTime adds the beginning of the call by a node's time, unless that is 0. It keeps a node that resumes
 // after a long pause from running the request again.
 func withStartTime(commit *kvpb.TransactWriteRequest, nodeMillis int64, sinceBegan time.Duration) *kvpb.TransactWriteRequest {
-	if nodeMillis == 0 {
-		return commit
-	}
 	began := timestamppb.New(time.UnixMilli(nodeMillis).Add(-sinceBegan))
 	return &kvpb.TransactWriteRequest{Actions: commit.GetActions(), RequestId: commit.GetRequestId(), StartTime: began}
 }

@@ -2,8 +2,9 @@ package quorate
 
 import (
 	"fmt"
+	"strings"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -66,10 +67,15 @@ func TestTheWriteQuorumReachesTheNode(t *testing.T) {
 	})
 }
 
-func TestAnExpiryIsNotSentToNodesThatWouldIgnoreIt(t *testing.T) {
-	older := fakeNode{describe: func(topology *kvpb.Topology) { topology.Level = expiryLevel - 1 }}
-	bucket := older.start(t, Config{})
-	expectRefusal(t, bucket.With(Options{TTL: time.Hour}).Put(t.Context(), "key", "value"), ReasonNotBuilt)
-	_, _, err := bucket.With(Options{Touch: time.Hour}).Get(t.Context(), "key")
+func TestNoCallIsSentBelowTheOldestLevel(t *testing.T) {
+	var level atomic.Uint32
+	level.Store(10)
+	bucket := fakeNode{describe: func(topology *kvpb.Topology) { topology.Level = level.Load() }}.start(t, Config{})
+	expectRefusal(t, bucket.Put(t.Context(), "key", "value"), ReasonNotBuilt)
+	_, _, err := bucket.Get(t.Context(), "key")
 	expectRefusal(t, err, ReasonNotBuilt)
+	expectEqual(t, strings.Contains(err.Error(), "has level 10, and this SDK needs level 11"), true)
+
+	level.Store(11)
+	noError(t, bucket.Put(t.Context(), "key", "value"))
 }

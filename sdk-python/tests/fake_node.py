@@ -39,10 +39,9 @@ class FakeNode:
         self.unknown_tokens: set[str] = set()
         self.refusals: list[str] = []  # The next writes fail for these reasons, and are not applied.
         self.streams = 0
-        self.offers_pings = False
         self.pings = 0
         self.routing: str | None = None  # This is what the last stream has announced.
-        self.level = 3
+        self.level = 11
         self.separator = b""  # This is that of the bucket "default".
         self.before_ring_is_sent = lambda: None
         self.queries: list[pb.QueryRequest] = []
@@ -125,7 +124,7 @@ class FakeNode:
             context.abort(grpc.StatusCode.UNAUTHENTICATED, "unknown token")
         caller = token or b"".join(context.peer_identities() or []).decode()
         self.routing = dict(context.invocation_metadata()).get("quorate-routing")
-        yield pb.PipelineResponse(greeting={"boot": 1, "cluster_id": "fake", "epoch": 1, "pings": self.offers_pings})
+        yield pb.PipelineResponse(greeting={"boot": 1, "cluster_id": "fake", "epoch": 1, "pings": True})
         for batch in batches:
             if not batch.operations:
                 self.pings += 1

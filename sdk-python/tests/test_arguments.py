@@ -3,7 +3,6 @@
 import array
 import dataclasses
 import math
-import time
 from collections.abc import Awaitable
 from typing import Any
 
@@ -75,14 +74,6 @@ class ArgumentsTest(NodeTestCase):
     async def test_an_empty_datacenter_is_none(self) -> None:
         bucket = (await self.connect(datacenter="")).bucket("default", quorate.BYTES)
         self.assertIsNone(await bucket.get("key", consistency="local_quorum"))
-
-    async def test_the_time_left_for_older_nodes_stays_within_their_limits(self) -> None:
-        for expiry, seconds_left in ((1, 1), (int(time.time()) + 10**9, 3650 * 86400)):
-            self.node.siblings.clear()
-            self.node.hold(b"key", b"1", expiry)
-            await self.bucket.put("key", 2, keep_ttl=True)
-            options = self.node.writes[-1].options
-            self.assertEqual((options.expire_after.seconds, options.kept_expiry.expire_time.seconds), (seconds_left, expiry))
 
     async def test_touch_is_refused_where_it_cannot_apply(self) -> None:
         await self.assert_refused(self.bucket.update("key", lambda _: 1, touch=60), "option of reads")

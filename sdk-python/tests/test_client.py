@@ -55,12 +55,22 @@ class ClientTest(NodeTestCase):
         await self.bucket.put("key", 2)
         self.assertEqual([put.value for put in self.node.writes], [b"2"])
 
-    async def test_a_stream_announces_its_routing_and_pings_only_a_node_that_offers_it(self) -> None:
+    async def test_a_stream_announces_its_routing_and_pings_after_the_greeting(self) -> None:
         await self.bucket.get("key")
-        self.assertEqual((self.node.routing, self.node.pings), ("share", 0))
-        self.node.offers_pings = True
-        await (await self.connect()).bucket("default").get("key")
+        self.assertEqual(self.node.routing, "share")
         self.assertGreater(self.node.pings, 0)
+
+    async def test_no_call_is_sent_below_the_oldest_level_and_the_first_one_after_an_upgrade_succeeds(self) -> None:
+        self.node.level = 10
+        bucket = (await self.connect()).bucket("default")
+        for call in bucket.get("key"), bucket.put("key", "v"), bucket.increment("key"), anext(bucket.scan()):
+            with self.assertRaisesRegex(quorate.QuorateError, "has level 10, and this SDK needs level 11.*kvctl cluster upgrade") as caught:
+                await call
+            self.assertEqual((caught.exception.reason, caught.exception.outcome_unknown), ("NOT_BUILT", False))
+        self.assertEqual(self.node.callers, [])
+        self.node.level = 11
+        await bucket.put("key", "v")
+        self.assertEqual(len(self.node.writes), 1)
 
     async def test_a_cancelled_creation_still_withdraws_its_value(self) -> None:
         loop = asyncio.get_running_loop()

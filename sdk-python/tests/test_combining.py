@@ -172,10 +172,10 @@ class AddTest(VirtualTestCase):
 
     async def test_an_add_whose_time_ends_during_the_request_has_an_unknown_outcome(self) -> None:
         await self.connected()
-        self.a.work_seconds = 1
-        early = self.adds("ab", timeout=1.8)
-        await asyncio.sleep(0.5)
-        self.assertEqual((await outcomes(*early, *self.adds("c", timeout=1.8)), self.sent()), (["ok", "DEADLINE?", "ok"], ["a", "bc"]))
+        self.a.work_seconds = 0.4
+        early = self.adds("ab", timeout=0.7)
+        await asyncio.sleep(0.2)
+        self.assertEqual((await outcomes(*early, *self.adds("c", timeout=0.7)), self.sent()), (["ok", "DEADLINE?", "ok"], ["a", "bc"]))
 
 
 class ThreadsTest(NodeTestCase):

@@ -38,15 +38,11 @@ class BacklogTest(VirtualTestCase):
 
     async def test_the_backlog_of_a_busy_node_waits_in_the_client(self) -> None:
         await self.connected()
-        for backlog in True, None:
-            self.a.backlog, self.a.work_seconds = backlog, 0.4
-            gets = self.gets(200)
-            await asyncio.sleep(0.39)
-            self.assertEqual(self.counts(), [64, 0, 0])
-            self.assertEqual(await gets, [None] * 200)
-            await self.gets(1)
-            await self.gets(1)
-            self.forget()
+        self.a.backlog, self.a.work_seconds = True, 0.4
+        gets = self.gets(200)
+        await asyncio.sleep(0.39)
+        self.assertEqual(self.counts(), [64, 0, 0])
+        self.assertEqual(await gets, [None] * 200)
 
     async def test_the_limit_grows_with_successes_and_not_with_refusals(self) -> None:
         self.replicas = 1

@@ -160,13 +160,12 @@ class HedgeTest(VirtualTestCase):
         self.assertEqual(sorted(self.attempts()), [1, 1, 2])
         self.assertEqual(len({request.options.request_id for node in self.nodes for request in node.requests}), 2)
 
-    async def test_only_a_read_is_hedged_at_a_node_that_answers_pings(self) -> None:
+    async def test_a_read_and_no_compare_and_set_is_hedged_at_a_node_that_answers_pings(self) -> None:
         await self.connected()
         self.a.work_seconds = 1
         self.assertAlmostEqual(await self.seconds_of(self.default.get("key")), 0.51, delta=0.01)
         await self.names.put("key", "v", context=b"read")
-        await self.profiles.put("key", "v")
-        self.assertEqual((self.counts(), self.client.counters["retries"]), ([3, 1, 0], 1))
+        self.assertEqual((self.counts(), self.client.counters["retries"]), ([2, 1, 0], 1))
 
     async def test_other_writes_wait_for_their_node(self) -> None:
         await self.names.put("carried", "v")
@@ -225,9 +224,8 @@ class HedgeTest(VirtualTestCase):
         def cut() -> None:
             self.a.refuse = lambda _: "NOT_ENOUGH_REPLICAS_ALIVE"
 
-        for fault, offers_pings in ((self.a.freeze, True), (self.a.freeze, False), (cut, True)):
+        for fault in self.a.freeze, cut:
             self.a.thaw()
-            self.a.offers_pings = offers_pings
             for connection in self.a.connections:
                 connection.close()
             for _ in range(3):

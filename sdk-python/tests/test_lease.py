@@ -174,7 +174,7 @@ class LeaseTest(VirtualTestCase):
 class BlockingLeaseTest(NodeTestCase):
     async def asyncSetUp(self) -> None:
         await super().asyncSetUp()
-        self.node.level, self.node.types = 6, {"names": pb.BUCKET_TYPE_LINEARIZABLE}
+        self.node.types = {"names": pb.BUCKET_TYPE_LINEARIZABLE}
         self.names = self.enterContext(quorate.Client(self.node.address, timeout=PATIENCE_SECONDS)).bucket("names")
 
     def test_a_call_that_is_interrupted_after_the_grant_gives_the_lease_back(self) -> None:

@@ -53,7 +53,7 @@ class FormatTest(unittest.TestCase):
 class PartitionTest(unittest.TestCase):
     def setUp(self) -> None:
         self.node = self.enterContext(FakeNode())
-        self.node.level, self.node.separator = 8, b"/"
+        self.node.separator = b"/"
         self.client = self.enterContext(quorate.Client(self.node.address, timeout=PATIENCE_SECONDS))
         self.room = self.client.bucket("default").partition("a")
 

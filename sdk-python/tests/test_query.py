@@ -18,7 +18,7 @@ def page(*keys: bytes, resume_after: bytes = b"", partial: bool = False) -> pb.Q
 class QueryTest(unittest.TestCase):
     def setUp(self) -> None:
         self.node = self.enterContext(FakeNode())
-        self.node.level, self.node.separator = 8, b"/"
+        self.node.separator = b"/"
         self.heard: list[quorate.CallEvent] = []
         self.client = self.enterContext(quorate.Client(self.node.address, timeout=PATIENCE_SECONDS, listener=self.heard.append))
         self.bucket = self.client.bucket("default")

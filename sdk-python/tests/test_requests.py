@@ -28,7 +28,8 @@ class RequestTest(VirtualTestCase):
     async def test_keep_ttl_takes_the_latest_expiry_that_was_read(self) -> None:
         self.a.values, self.a.expiries = [b"one", b"two", b"three"], [2**32 + 3, 2**32 + 9, 2**32 + 6]
         await self.default.put("key", "v", keep_ttl=True)
-        self.assertEqual(self.a.requests[-1].options.kept_expiry.expire_time.seconds, 2**32 + 9)
+        options = self.a.requests[-1].options
+        self.assertEqual((options.kept_expiry.expire_time.seconds, options.HasField("expire_after")), (2**32 + 9, False))
 
     async def test_an_empty_context_of_a_linearizable_key_is_a_condition(self) -> None:
         await self.names.put("key", "v", context=b"")

@@ -63,8 +63,8 @@ class PingTest(VirtualTestCase):
         def block() -> None:
             self.time.now += 0.7
 
-        for offers_pings, offset in itertools.product((True, False), range(30)):
-            self.a.offers_pings, self.a.work_seconds = offers_pings, 0.025
+        self.a.work_seconds = 0.025
+        for offset in range(30):
             for connection in self.a.connections:
                 connection.close()
             await asyncio.sleep(2)
@@ -74,20 +74,7 @@ class PingTest(VirtualTestCase):
             self.later(offset * 0.00079 + 0.7001, block)
             for _ in range(3):
                 await self.default.get("key")
-            self.assertEqual(self.counts(), [3, 0, 0], (offers_pings, offset))
-
-    async def test_a_node_without_pings_is_late_from_half_a_second_of_silence_until_it_answers(self) -> None:
-        self.a.offers_pings = False
-        await self.connected()
-        self.a.freeze()
-        await self.assert_fails(self.default.get("key", timeout=0.3), "DEADLINE")
-        self.assertAlmostEqual(await self.seconds_of(self.default.get("key")), 0.2, delta=0.03)
-        await self.default.get("key")
-        self.assertEqual((self.counts(), self.a.pings), ([2, 2, 0], []))
-        self.a.thaw()
-        await asyncio.sleep(0.01)
-        await self.default.get("key")
-        self.assertEqual(self.counts(), [3, 2, 0])
+            self.assertEqual(self.counts(), [3, 0, 0], offset)
 
     async def test_a_page_causes_no_pings_and_no_ticks_for_half_a_second(self) -> None:
         await self.connected()
@@ -105,7 +92,6 @@ class PingTest(VirtualTestCase):
         self.assertEqual(len(self.a.pings), 1)
 
     async def test_a_silent_node_that_owes_no_answer_gets_a_new_connection(self) -> None:
-        self.a.offers_pings = False
         await self.connected()
         self.a.freeze()
         self.assertEqual([entry async for entry in self.default.scan()], [])

@@ -51,7 +51,6 @@ class ScanTest(unittest.TestCase):
 
     def test_entries_of_scans_and_watches_have_the_parts_of_their_keys(self) -> None:
         parts = {"a%2F%252F/00000000000000000007": ("a/%2F", 7), "100%/7/x": ("100%", "7/x"), "a/": ("a", ""), "whole": (None, None)}
-        self.node.level = 8
         self.node.siblings.clear()
         for key in parts:
             self.node.hold(key.encode(), b"value")

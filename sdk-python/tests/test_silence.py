@@ -200,11 +200,6 @@ class HeldWriteTest(VirtualTestCase):
         await self.views.increment("key")
         self.assertEqual((self.counts(), self.heard[0].attempts), ([0, 1, 0], 1))
 
-    async def test_nothing_is_held_for_a_node_without_pings(self) -> None:
-        self.a.offers_pings = False
-        await self.connected()
-        self.assertAlmostEqual(await self.seconds_of(self.views.increment("key")), 0.001)
-
     async def test_a_held_write_has_a_known_outcome_at_its_deadline_a_cancellation_and_a_close(self) -> None:
         await self.connected()
         self.freeze_all()

@@ -20,8 +20,9 @@ class TypesTest(NodeTestCase):
     async def asyncSetUp(self) -> None:
         await super().asyncSetUp()
         # The client's ring is older than the upgrade and the buckets.
-        await self.bucket.get("key")
-        self.node.level = 6
+        self.node.level = 10
+        await self.assert_fails(self.bucket.get("key"), "NOT_BUILT")
+        self.node.level = 11
         self.node.types = {"views": pb.BUCKET_TYPE_COUNTER, "carts": pb.BUCKET_TYPE_SET, "names": pb.BUCKET_TYPE_LINEARIZABLE}
         self.views, self.carts, self.names = map(self.client.bucket, self.node.types)
 
@@ -45,10 +46,7 @@ class TypesTest(NodeTestCase):
         with self.assertRaisesRegex(quorate.QuorateError, "a set of 2 items, and not one value; use members"):
             _ = seen.value
 
-    async def test_an_increment_waits_for_the_upgrade(self) -> None:
-        self.node.level = 5
-        await self.assert_fails(self.views.increment("key"), "NOT_BUILT")
-        self.node.level = 6
+    async def test_an_increment_takes_the_lowest_amount_and_a_ttl(self) -> None:
         self.assertEqual(await self.views.increment("key", -(2**63), ttl=60), -(2**63))
         self.assertEqual([write.options.expire_after.seconds for write in self.node.writes], [60])
 

@@ -108,10 +108,7 @@ class WindowTest(VirtualTestCase):
         await self.profiles.put("key", "v")
         self.assertAlmostEqual(self.windows()[0][1], 200_500, delta=200)
 
-    async def test_other_types_and_earlier_nodes_get_no_window(self) -> None:
+    async def test_other_types_get_no_window(self) -> None:
         await self.connected()
-        self.a.time_millis = 0
         await self.default.put("key", "v")
-        await self.profiles.put("key", "v")
-        await self.client.bucket("carts").add("key", "book")
-        self.assertEqual(self.windows(), [(0, 0)] * 3)
+        self.assertEqual(self.windows(), [(0, 0)])

@@ -47,14 +47,13 @@ class VirtualNode:
     def __init__(self, name: str) -> None:
         self.name = name
         self.boot = 1
-        self.offers_pings = True
         self.reachable = True
         self.share: int | None = None
         self.time_millis = self.lead_millis = 0
         self.hop_seconds = HOP_SECONDS
         self.work_seconds = 0.0  # Operations take this long, and pings do not.
         self.work_seconds_of: dict[bytes, float] = {}  # Those for these keys take another time.
-        self.backlog: bool | None = False  # Its pongs say this.
+        self.backlog = False  # Its pongs say this.
         self.bytes_per_second = math.inf  # Each of its connections has this speed in each direction.
         self.refuse: Callable[[Any], str | None] = lambda request: None
         self.values: list[bytes] = []  # Every get finds these.
@@ -121,7 +120,7 @@ class VirtualConnection:
     def open(self, _: str, __: Metadata, on_message: Callable[[bytes], None]) -> Stream:
         self._stream = Stream(1, on_message, self._loop.create_future())
         node = self._node
-        self._at_node(0, lambda: self.respond(greeting={"boot": node.boot, "cluster_id": "virtual", "pings": node.offers_pings}))
+        self._at_node(0, lambda: self.respond(greeting={"boot": node.boot, "cluster_id": "virtual", "pings": True}))
         return self._stream
 
     def send(self, _: Stream, message: bytes) -> None:

@@ -166,7 +166,7 @@ export class Bucket<T, K extends Key = string> {
   increment(key: K, by?: number, options?: Options): Promise<number>;
   increment(key: K, by: bigint, options?: Options): Promise<bigint>;
   async increment(key: K, by: number | bigint = 1, options: Options = {}): Promise<number | bigint> {
-    return (await this.count(key, by, options, { withExpiry: false })).value;
+    return (await this.count(key, by, options)).value;
   }
 
   /**
@@ -182,17 +182,12 @@ export class Bucket<T, K extends Key = string> {
     by: number | bigint = 1,
     options: Options = {},
   ): Promise<IncrementResult<number | bigint>> {
-    return this.count(key, by, options, { withExpiry: true });
+    return this.count(key, by, options);
   }
 
-  private async count(
-    key: K,
-    by: number | bigint,
-    options: Options,
-    wanted: { withExpiry: boolean },
-  ): Promise<IncrementResult<number | bigint>> {
+  private async count(key: K, by: number | bigint, options: Options): Promise<IncrementResult<number | bigint>> {
     const scope = this.scope(key, checkedOptions(options));
-    const result = await this.store.increment(scope, int64('the amount of an increment', by), wanted);
+    const result = await this.store.increment(scope, int64('the amount of an increment', by));
     const { value } = result;
     if (typeof by === 'bigint') return result;
     if (Number.isSafeInteger(Number(value))) return { ...result, value: Number(value) };

@@ -4,7 +4,6 @@ import type { Counters } from './counters.js';
 import { interrupted, QuorateError } from './errors.js';
 import {
   isCompareAndSet,
-  isMutation,
   isTransaction,
   isUnlimited,
   isWrite,
@@ -38,10 +37,10 @@ import { BYTES_PER_MILLI, Windows } from './windows.js';
 const MAX_REQUEST_BYTES = 2 << 20;
 /** A failed hedge that gets no budget asks again after this time, while the first attempt is open. */
 const BUDGET_POLL_MILLIS = 100;
-const TYPES_LEVEL = 6;
-const CHANGES_LEVEL = 7;
-const QUERY_LEVEL = 8;
-const TRANSACTIONS_LEVEL = 11;
+/** Nodes of a lower level may ignore the fields that they do not know. */
+const OLDEST_LEVEL = 11;
+/** This release raises a cluster of any lower level to that one. */
+const OLDEST_RELEASE = '1.4.0';
 
 /** What a call needs from its client. */
 export interface CallHost {
@@ -129,8 +128,7 @@ export class Call<R extends Request> {
     const { host, scope } = this;
     this.checkSize();
     // A client whose calls are all refused for the level would never hear of an upgrade, so it asks again.
-    const lacksLevel = this.lacksTypes() || this.lacksChanges() || this.lacksQueries() || this.lacksTransactions();
-    if ((!host.ring.epoch && this.request.kind !== 'topology') || lacksLevel || this.queriesNewBucket()) {
+    if (this.lacksLevel() || this.queriesNewBucket()) {
       await host.discover(scope).catch((error: QuorateError) => this.fail(error));
     }
     this.checkLevel();
@@ -171,20 +169,9 @@ export class Call<R extends Request> {
     }
   }
 
-  private lacksTypes(): boolean {
-    return isMutation(this.request) && this.host.ring.level < TYPES_LEVEL;
-  }
-
-  private lacksChanges(): boolean {
-    return this.request.kind === 'changes' && this.host.ring.level < CHANGES_LEVEL;
-  }
-
-  private lacksQueries(): boolean {
-    return this.request.kind === 'query' && this.host.ring.level < QUERY_LEVEL;
-  }
-
-  private lacksTransactions(): boolean {
-    return isTransaction(this.request) && this.host.ring.level < TRANSACTIONS_LEVEL;
+  /** The level is 0 until the first ring. */
+  private lacksLevel(): boolean {
+    return this.host.ring.level < OLDEST_LEVEL && this.request.kind !== 'topology';
   }
 
   /** If the ring shows no separator, the bucket was probably created since. */
@@ -192,29 +179,11 @@ export class Call<R extends Request> {
     return this.request.kind === 'query' && !this.host.ring.hasSeparator(this.scope.bucket);
   }
 
-  /** Refuses the calls and options that older nodes do not know. */
   private checkLevel(): void {
-    const { options } = this.scope;
-    if (this.lacksTypes()) {
-      const message = `bucket types need cluster level ${TYPES_LEVEL}; run 'kvctl cluster upgrade'`;
-      this.fail(new QuorateError('NOT_BUILT', message));
-    }
-    if (this.lacksChanges()) {
-      const message = `watches need cluster level ${CHANGES_LEVEL}; run 'kvctl cluster upgrade'`;
-      this.fail(new QuorateError('NOT_BUILT', message));
-    }
-    if (this.lacksQueries()) {
-      const message = `queries need cluster level ${QUERY_LEVEL}; run 'kvctl cluster upgrade'`;
-      this.fail(new QuorateError('NOT_BUILT', message));
-    }
-    if (this.lacksTransactions()) {
-      const message = `transactions need cluster level ${TRANSACTIONS_LEVEL}; run 'kvctl cluster upgrade'`;
-      this.fail(new QuorateError('NOT_BUILT', message));
-    }
-    if (this.host.ring.level < 3 && (options.ttl || options.touch || options.ifCurrent)) {
-      const message = "ttl, touch and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'";
-      this.fail(new QuorateError('NOT_BUILT', message));
-    }
+    if (!this.lacksLevel()) return;
+    const problem = `the cluster has level ${this.host.ring.level}, and this SDK needs level ${OLDEST_LEVEL}`;
+    const advice = `Install Quorate ${OLDEST_RELEASE} on all nodes, and run 'kvctl cluster upgrade'`;
+    this.fail(new QuorateError('NOT_BUILT', `${problem}; nothing was sent. ${advice}`));
   }
 
   /** Makes the next attempt. If there is none to make, the call fails as soon as no attempt is open. */

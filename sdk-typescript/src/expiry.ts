@@ -7,8 +7,6 @@ import { toDuration, toMillis } from './protocol.js';
 import type { Scope } from './scope.js';
 import { warnOnce } from './warnings.js';
 
-const MAX_LIFE_SECONDS = 3650 * 86_400;
-
 /** Returns when the last of the values expires, or undefined if there is no value or one that never expires. */
 export function latestExpiry(siblings: readonly Pick<Sibling, 'expireTime'>[]): Sibling['expireTime'] {
   let latest: Sibling['expireTime'];
@@ -25,11 +23,7 @@ export function expiryOfPut({ key, options }: Scope, replaced: readonly Sibling[
   if (!options.keepTtl || replaced.length === 0) return { expireAfter };
 
   const expireTime = latestExpiry(replaced);
-  if (!expireTime) return { keptExpiry: {} };
-  // Nodes of releases without kept_expiry use the time that is left instead.
-  const secondsLeft = Math.ceil((toMillis(expireTime) - Date.now()) / 1000);
-  const boundedSeconds = Math.min(Math.max(secondsLeft, 1), MAX_LIFE_SECONDS);
-  return { keptExpiry: { expireTime }, expireAfter: toDuration(1000 * boundedSeconds) };
+  return { keptExpiry: { expireTime } };
 }
 
 /** Converts an option that sets a value's life, and warns if it looks like a number of seconds. */

@@ -67,7 +67,7 @@ export function isTransaction(request: Request): request is TransactionRequest {
   return request.kind === 'transact_write' || request.kind === 'transact_get';
 }
 
-export function isMutation(request: Request): request is MutationRequest {
+function isMutation(request: Request): request is MutationRequest {
   return request.kind === 'increment' || request.kind === 'update_set';
 }
 

@@ -37,7 +37,6 @@ const CONSISTENCIES = {
   local_quorum: Consistency.LOCAL_QUORUM,
 };
 const MODES = { strict: Mode.STRICT, sloppy: Mode.SLOPPY };
-const EXACT_EXPIRY_LEVEL = 8;
 
 /** A put, or a delete if it has no value. */
 export interface Write {
@@ -77,12 +76,7 @@ export class Store implements SharedWriter {
   }
 
   /** Increments commute and carry no context, so they need no lane. */
-  async increment(
-    scope: Scope,
-    amount: bigint,
-    { withExpiry }: { withExpiry: boolean },
-  ): Promise<IncrementResult<bigint>> {
-    const { session } = this;
+  async increment(scope: Scope, amount: bigint): Promise<IncrementResult<bigint>> {
     const { ensureTtl: ensureExpiry = false } = scope.options;
     const message = {
       bucket: scope.bucket,
@@ -91,13 +85,6 @@ export class Store implements SharedWriter {
       ensureExpiry,
       options: this.mutationOptions(scope),
     };
-    // Older nodes would ignore the option, and their answer would look as if the number had no expiry.
-    const isUnsupported = () => (withExpiry || ensureExpiry) && session.ring.level < EXACT_EXPIRY_LEVEL;
-    if (isUnsupported()) await session.discover(scope);
-    if (isUnsupported()) {
-      const problem = `ensureTtl and incrementWithResult need cluster level ${EXACT_EXPIRY_LEVEL}`;
-      throw new QuorateError('NOT_BUILT', `${problem}; run 'kvctl cluster upgrade'`, scope.key);
-    }
     const { value = 0n, expireTime, time } = await this.send(scope, { kind: 'increment', message });
     if (!expireTime || !time) return { value };
     const expiresIn = Math.max(0, toMillis(expireTime) - toMillis(time));

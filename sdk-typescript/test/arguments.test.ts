@@ -191,16 +191,11 @@ void test('an update needs values from its function and its resolver', async (co
   assert.deepEqual(writes, []);
 });
 
-for (const [expiry, secondsLeft] of [
-  [1, 1],
-  [9e9, 3650 * 86400],
-] as const) {
-  void test(`the time left for older nodes is bounded at ${secondsLeft} s`, async (context) => {
-    const { bucket, writes } = await answering(context, { ...sibling('1'), expireTime: { seconds: expiry } });
-    await bucket.put('key', 2, { keepTtl: true });
-    assert.deepEqual(
-      [writes[0]!.options.expireAfter?.seconds, writes[0]!.options.keptExpiry?.expireTime?.seconds],
-      [secondsLeft, expiry],
-    );
-  });
-}
+void test('a kept expiry is sent as it was read, and without a ttl', async (context) => {
+  const { bucket, writes } = await answering(context, { ...sibling('1'), expireTime: { seconds: 9e9 } });
+  await bucket.put('key', 2, { keepTtl: true, ttl: 60_000 });
+  assert.deepEqual(
+    [writes[0]!.options.expireAfter, writes[0]!.options.keptExpiry?.expireTime?.seconds],
+    [undefined, 9e9],
+  );
+});

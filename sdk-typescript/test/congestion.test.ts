@@ -40,19 +40,16 @@ async function busy(context: TestContext) {
   return { ...started, advance, gets, drain };
 }
 
-for (const backlog of [true, undefined]) {
-  void test(`the backlog of a node that ${backlog ? 'reports it' : 'does not tell'} waits in the client`, async (context) => {
-    const { a, gets, pass, received } = await busy(context);
-    a.backlog = backlog;
-    const answer = a.hold();
-    const calls = gets(200);
-    await pass(400);
-    assert.deepEqual([received(), a.pings], [[64, 0, 0], 1 + 4]);
-    answer();
-    assert.ok((await calls).every(({ status }) => status === 'fulfilled'));
-    assert.deepEqual(received(), [200, 0, 0]);
-  });
-}
+void test('the backlog of a busy node waits in the client', async (context) => {
+  const { a, gets, pass, received } = await busy(context);
+  const answer = a.hold();
+  const calls = gets(200);
+  await pass(400);
+  assert.deepEqual([received(), a.pings], [[64, 0, 0], 1 + 4]);
+  answer();
+  assert.ok((await calls).every(({ status }) => status === 'fulfilled'));
+  assert.deepEqual(received(), [200, 0, 0]);
+});
 
 void test('large requests wait for the limit of bytes', async (context) => {
   const { a, bucket, drain, received } = await busy(context);

@@ -81,10 +81,10 @@ export function topologyOf(addresses: readonly string[]) {
   };
 }
 
-export async function startOwners(context: TestContext, offersPings = true) {
+export async function startOwners(context: TestContext) {
   const owners = [new Owner(), new Owner(), new Owner()] as const;
   const addresses = await Promise.all(owners.map((owner) => owner.listen(context)));
-  for (const owner of owners) Object.assign(owner, { offersPings, topology: topologyOf(addresses) });
+  for (const owner of owners) Object.assign(owner, { topology: topologyOf(addresses) });
   return { owners, addresses };
 }
 
@@ -159,10 +159,10 @@ export function isSettled(node: Node, owner: Owner): boolean {
 /** Starts the cluster, and a client that has a settled stream to the first owner, or to none but the last. */
 export async function cluster(
   context: TestContext,
-  { pings = true, connected = true, ...settings }: Settings & { pings?: boolean; connected?: boolean } = {},
+  { connected = true, ...settings }: Settings & { connected?: boolean } = {},
 ) {
   const { tick, running } = manualTicks(context);
-  const { owners, addresses } = await startOwners(context, pings);
+  const { owners, addresses } = await startOwners(context);
   const { session, bucket } = openSession(context, addresses[connected ? 0 : 2]!, settings);
   await session.fetchRing(session.deadlineAfter(), undefined);
   const { nodes } = session.ring;

@@ -86,14 +86,12 @@ export class FakeNode extends EventEmitter {
   streams = 0;
   /** The answers to a batch wait for the promise that is here when it arrives. */
   gate: Promise<unknown> = Promise.resolve();
-  /** Whether the greeting offers pings. Earlier releases do not. */
-  offersPings = false;
   pings = 0;
-  /** Each pong says this. Nodes up to release 1.3.0 do not tell. */
-  backlog: boolean | undefined = false;
+  /** Each pong says this. */
+  backlog = false;
   /** The header "quorate-routing" of the last stream. */
   routing = '';
-  /** Each message tells these. Nodes up to release 1.1.0 tell none. */
+  /** Each message tells these. */
   times: { timeMillis?: number; leadMillis?: number } = {};
   private share: number | undefined;
   private readonly open = new Set<Stream>();
@@ -102,7 +100,7 @@ export class FakeNode extends EventEmitter {
   topology = {
     clusterId: 'fake',
     epoch: 1,
-    level: 3,
+    level: 11,
     hashSeed: Buffer.alloc(16),
     buckets: [
       { name: 'default', id: 0 },
@@ -184,7 +182,7 @@ export class FakeNode extends EventEmitter {
       return;
     }
     this.open.add(stream);
-    const greeting = { clusterId: 'fake', epoch: 1, boot: '18446744073709551615', pings: this.offersPings };
+    const greeting = { clusterId: 'fake', epoch: 1, boot: '18446744073709551615', pings: true };
     this.send(stream, { greeting });
     stream.on('cancelled', () => {
       this.open.delete(stream);

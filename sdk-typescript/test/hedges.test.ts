@@ -101,24 +101,22 @@ void test('a latest value stays for 500 ms at a node that announces the share 0'
   assert.deepEqual(received(), [1, 1, 0]);
 });
 
-for (const pings of [true, false]) {
-  void test(`a read is hedged after 500 ms at a node that answers ${pings ? 'pings' : 'other calls'}`, async (context) => {
-    const { a, session, bucket, pass, first } = await cluster(context, { pings });
-    const answer = a.hold();
-    const get = bucket('default').get('key');
-    const put = bucket('names').put('key', 'value', IF_CURRENT);
-    await pass(300);
-    a.announce(undefined);
-    await until(() => first['active']!.lag['quietMillis'] === 0);
-    await pass(200);
-    assert.equal(session.counters.retries, 0);
-    await pass(200);
-    assert.deepEqual([first.ailing, session.counters.retries], [false, 1]);
-    await get;
-    answer();
-    await put;
-  });
-}
+void test('a read is hedged after 500 ms at a node that answers pings', async (context) => {
+  const { a, session, bucket, pass, first } = await cluster(context);
+  const answer = a.hold();
+  const get = bucket('default').get('key');
+  const put = bucket('names').put('key', 'value', IF_CURRENT);
+  await pass(300);
+  a.announce(undefined);
+  await until(() => first['active']!.lag['quietMillis'] === 0);
+  await pass(200);
+  assert.equal(session.counters.retries, 0);
+  await pass(200);
+  assert.deepEqual([first.ailing, session.counters.retries], [false, 1]);
+  await get;
+  answer();
+  await put;
+});
 
 void test('no call leaves a node that is only late without budget', async (context) => {
   const { a, session, bucket, pass } = await cluster(context);

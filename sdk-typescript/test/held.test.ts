@@ -46,19 +46,14 @@ void test('held writes share a ping and keep their order, and other calls pass t
   assert.deepEqual([a.pings, a.operations.slice(4).map(({ increment }) => increment?.amount)], [2, [1, 2, 3]]);
 });
 
-for (const [pings, pauseMillis] of [
-  [true, 700],
-  [false, 1500],
-] as const) {
-  void test(`no write is held after ${pauseMillis} ms at a node ${pings ? 'with' : 'without'} pings`, async (context) => {
-    const { session, bucket, pass } = await cluster(context, { pings });
-    for (let write = 0; write < 3; write++) {
-      await pass(pauseMillis);
-      await bucket('default').put('key', 'value');
-    }
-    assert.equal(session.counters.writesHeld, 0);
-  });
-}
+void test('no write is held after 700 ms', async (context) => {
+  const { session, bucket, pass } = await cluster(context);
+  for (let write = 0; write < 3; write++) {
+    await pass(700);
+    await bucket('default').put('key', 'value');
+  }
+  assert.equal(session.counters.writesHeld, 0);
+});
 
 void test('an age goes by the clock that has advanced more', (context) => {
   let [monotonic, wall] = [0, 0];

@@ -7,7 +7,7 @@ import { connected } from './fake-node.js';
 
 async function partitioned(context: TestContext) {
   const { node, client, bucket, writes } = await connected(context);
-  node.topology = { ...node.topology, level: 8, buckets: [{ name: 'default', id: 0, separator: Buffer.from('/') }] };
+  node.topology = { ...node.topology, buckets: [{ name: 'default', id: 0, separator: Buffer.from('/') }] };
   return { node, client, bucket, writes, room: bucket.partition('a') };
 }
 
@@ -143,7 +143,6 @@ void test('only so many calls wait for the separator, and their places become fr
 for (const call of ['scan', 'watch']) {
   void test(`the entries of a ${call} have the parts of their keys`, async (context) => {
     const { node, bucket } = await connected(context);
-    node.topology.level = 8;
     node.keys = ['a%2Fb%252F/09223372036854775807', '100%/x/y', '/', 'whole'].map((key) => Buffer.from(key));
     const list = async () => {
       const entries: Versioned<unknown>[] = [];

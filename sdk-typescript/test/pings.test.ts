@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Lag } from '../src/transport/lag.js';
 import { TICK_MILLIS } from '../src/transport/ticker.js';
-import { cluster, openSession, startOwners, until, watched } from './fake-cluster.js';
+import { cluster, openSession, startOwners, until } from './fake-cluster.js';
 
 function wait(lag: Lag, millis: number): void {
   for (let passed = 0; passed < millis; passed += TICK_MILLIS) lag.tick(true);
@@ -16,7 +16,7 @@ void test('the lag is the time of the last or the open ping, less the lowest', (
     lag.ponged();
     return lag.millis;
   };
-  lag.greeted(true);
+  lag.greeted();
   assert.deepEqual([80, 110, 60, 100].map(ping), [0, 30, 0, 40]);
   lag.pinged();
   wait(lag, 70);
@@ -29,7 +29,7 @@ void test('the lag is the time of the last or the open ping, less the lowest', (
 void test('a distant node is not late during its first ping', () => {
   const lag = new Lag();
   wait(lag, 200);
-  lag.greeted(true);
+  lag.greeted();
   lag.pinged();
   wait(lag, 100);
   assert.equal(lag.millis, 0);
@@ -110,34 +110,6 @@ void test('a frozen node gets one ping and no further calls, until it answers in
   assert.deepEqual([a.pings, received()], [3, [1, 3, 0]], 'the slow pong leaves it late, and routing pings it');
   await notes.get('key');
   assert.deepEqual(received(), [2, 3, 0]);
-});
-
-void test('a node without pings is late after 500 ms of silence, until anything comes from it', async (context) => {
-  const { a, bucket, pass, first, received } = await cluster(context, { pings: false });
-  a.freeze();
-  const get = watched(bucket('default').get('key'));
-  await pass(500);
-  assert.equal(get.ended, false);
-  await pass(5);
-  await get.call;
-  await bucket('default').get('key');
-  assert.deepEqual(received(), [1, 2, 0]);
-
-  a.thaw();
-  await until(() => first.responsive);
-  await bucket('default').get('key');
-  assert.deepEqual([a.pings, received()], [0, [2, 2, 0]]);
-});
-
-void test('a silent node that takes no pings and owes no answer gets a new connection', async (context) => {
-  const { a, bucket, pass, first } = await cluster(context, { pings: false });
-  wait(first['active']!.lag, 505);
-  const later = performance.now() + 1000;
-  context.mock.method(performance, 'now', () => later);
-  await bucket('default').get('key');
-  await until(() => first.responsive);
-  await pass(0);
-  assert.equal(a.streams, 2);
 });
 
 void test('a stream whose ping is never answered is given up', async (context) => {

@@ -6,7 +6,7 @@ import { connected } from './fake-node.js';
 async function grouped(context: TestContext) {
   const heard: CallEvent[] = [];
   const { node, bucket, writes } = await connected(context, { listener: (event) => heard.push(event) });
-  node.topology = { ...node.topology, level: 8, buckets: [{ name: 'default', id: 0, separator: Buffer.from('/') }] };
+  node.topology = { ...node.topology, buckets: [{ name: 'default', id: 0, separator: Buffer.from('/') }] };
   return { node, bucket, writes, heard };
 }
 

@@ -22,11 +22,16 @@ void test('the write quorum reaches the node', async (context) => {
   assert.equal(writes[0]?.options.w, 3);
 });
 
-void test('an expiry is not sent to nodes that would ignore it', async (context) => {
-  const { node, bucket } = await connected(context);
-  node.topology.level = 2;
-  await assert.rejects(bucket.put('key', 1, { ttl: HOUR }), { reason: 'NOT_BUILT' });
-  await assert.rejects(bucket.get('key', { touch: HOUR }), { reason: 'NOT_BUILT' });
+void test('no call is sent below the oldest level', async (context) => {
+  const { node, bucket, writes } = await connected(context);
+  node.topology.level = 10;
+  const refusal = { reason: 'NOT_BUILT', message: /has level 10, and this SDK needs level 11.*kvctl cluster upgrade/ };
+  await assert.rejects(bucket.put('key', 1), refusal);
+  await assert.rejects(bucket.get('key'), refusal);
+  await assert.rejects(bucket.increment('key'), refusal);
+  node.topology.level = 11;
+  await bucket.put('key', 1);
+  assert.equal(writes.length, 1);
 });
 
 void test('a ttl beside keepTtl does not apply to a value that never expires', async (context) => {

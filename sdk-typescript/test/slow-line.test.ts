@@ -40,7 +40,7 @@ async function largeGet(context: TestContext, tls?: ReturnType<typeof selfSigned
     socket.on('close', () => upstream.destroy());
   });
   const topology = topologyOf([entrance, await b.listen(context, tls?.credentials)]);
-  for (const owner of [a, b]) Object.assign(owner, { offersPings: true, topology });
+  for (const owner of [a, b]) Object.assign(owner, { topology });
   const { session, bucket } = openSession(context, entrance, tls && { ca: tls.ca });
   await bucket('default').get('key');
   const { lag, channel } = session.ring.nodes[0]!['active']!;
@@ -116,7 +116,7 @@ void test('a stream stalls after 20 ms and is silent after 500 ms beyond the rou
     for (let passed = 0; passed < millis; passed += TICK_MILLIS) lag.tick(true);
     return [lag.stalled, lag.silent];
   };
-  lag.greeted(true);
+  lag.greeted();
   lag.pinged();
   after(600);
   lag.ponged();

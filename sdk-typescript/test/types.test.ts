@@ -10,7 +10,7 @@ import { Route } from '../src/route.js';
 import { Session } from '../src/session.js';
 import { Node } from '../src/transport/node.js';
 import { until } from './fake-cluster.js';
-import { connected, FakeNode, type Operation, refusal } from './fake-node.js';
+import { FakeNode, type Operation, refusal } from './fake-node.js';
 
 const HOUR = 3_600_000;
 const ANSWER_LOST = 'applied, but answered with OUTCOME_UNKNOWN';
@@ -41,21 +41,15 @@ async function upgraded(context: TestContext) {
   const node = new TypedNode();
   const client = new Client(await node.listen(context), { timeout: 60_000 });
   context.after(() => client.close());
+  node.topology.level = 10;
   await assert.rejects(client.bucket('names').increment('key'), { reason: 'NOT_BUILT' });
-  node.topology.level = 6;
+  node.topology.level = 11;
   node.topology.buckets.push(
     { name: 'carts', id: 2, type: 'BUCKET_TYPE_SET' },
     { name: 'names', id: 3, type: 'BUCKET_TYPE_LINEARIZABLE' },
   );
   return { node, plain: client.bucket('default'), carts: client.bucket('carts'), names: client.bucket('names') };
 }
-
-void test('older nodes get no increment and no change of a set', async (context) => {
-  const { node, bucket } = await connected(context);
-  node.topology.level = 5;
-  await assert.rejects(bucket.increment('key'), { reason: 'NOT_BUILT' });
-  await assert.rejects(bucket.add('key', ['book']), { reason: 'NOT_BUILT' });
-});
 
 void test('an increment never rounds', async (context) => {
   const { names } = await upgraded(context);

@@ -16,7 +16,6 @@ void test('a watch refuses a wrong cursor, part or option before it sends anythi
 
 void test('a watch of the existing keys scans them before it is complete', async (context) => {
   const { node, bucket } = await connected(context);
-  node.topology.level = 7;
   node.keys = [Buffer.from('old')];
   const keys = [];
   for await (const { entries, complete } of bucket.watch('', { existing: true })) {

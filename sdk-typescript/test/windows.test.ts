@@ -179,11 +179,8 @@ for (const state of ['prompt', 'frozen']) {
   });
 }
 
-void test('other types and earlier nodes get no window', async (context) => {
-  const { a, bucket, windows } = await withTimes(context);
-  a.times = {};
+void test('other types get no window', async (context) => {
+  const { bucket, windows } = await withTimes(context);
   await bucket('default').put('key', 'v');
-  await bucket('profiles').put('key', 'v');
-  await bucket('carts').add('key', ['book']);
-  assert.deepEqual(windows(), [undefined, undefined, undefined]);
+  assert.deepEqual(windows(), [undefined]);
 });

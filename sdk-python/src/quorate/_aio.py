@@ -166,11 +166,11 @@ class AsyncBucket(Generic[T]):
 
     async def increment(self, key: Key, by: int = 1, **options: Unpack[Options]) -> int:
         """Adds to the number of a key in a counter or linearizable bucket, and returns the new number."""
-        return (await self._increment(key, by, options, needs_exact_expiry=bool(options.get("ensure_ttl")))).value
+        return (await self._increment(key, by, options)).value
 
     async def increment_with_result(self, key: Key, by: int = 1, **options: Unpack[Options]) -> IncrementResult:
         """Does what `increment` does, and also returns the key's expiry."""
-        return to_increment_result(await self._increment(key, by, options, needs_exact_expiry=True))
+        return to_increment_result(await self._increment(key, by, options))
 
     async def add(self, key: Key, *items: T, **options: Unpack[Options]) -> None:
         """Adds items to the set of a key, in a bucket of the type set."""
@@ -342,11 +342,11 @@ class AsyncBucket(Generic[T]):
         deletion, reading = self._range_delete(prefix, options)
         return await deletion.run(entry async for entry in self.query(prefix, end=end, **reading) if chosen(entry.key_bytes))
 
-    async def _increment(self, key: Key, by: int, options: Options, *, needs_exact_expiry: bool) -> pb.IncrementResponse:
+    async def _increment(self, key: Key, by: int, options: Options) -> pb.IncrementResponse:
         check_amount(by)
         # Increments commute and carry no context, so they need no lane.
         call = increment_call(self._write_target(key, options), by)
-        return await self._sessions.current().run(call, needs_exact_expiry=needs_exact_expiry)
+        return await self._sessions.current().run(call)
 
     def _item(self, key: Key) -> Item[T]:
         return Item(self._name, self._codec, key_bytes(key))

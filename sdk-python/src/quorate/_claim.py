@@ -10,7 +10,6 @@ from contextlib import suppress
 from . import _messages as pb
 from ._call import PERSISTENT, Target
 from ._errors import QuorateError
-from ._expiry import MAX_LIFE_SECONDS
 from ._keys import key_text
 from ._moment import Moment
 from ._options import Options
@@ -19,6 +18,7 @@ from ._sessions import Sessions
 from ._writes import WriteResponse, version_of, write_call
 
 MAX_TRIES = 3
+MAX_LIFE_SECONDS = 3650 * 86400
 SKEW_MARGIN_SECONDS = 1  #: Nodes keep the value this much longer than its holder relies on it, because their clocks differ.
 LATE_PUT_SECONDS = 30  #: No node works on a request for longer.
 FIRST_PAUSE_SECONDS = 0.25

@@ -46,7 +46,7 @@ async def create(session: Session, target: Target, value: bytes) -> WriteRespons
 async def _is_alone(session: Session, target: Target, value: bytes, report: pb.Report) -> bool:
     if report.contested:
         return False
-    if report.alone or session.state.ring.level < 3:
+    if report.alone:
         return True
 
     # If two writers each reach a majority of the owners and then read one, at least one of them sees the other's value.

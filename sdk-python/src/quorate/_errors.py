@@ -88,6 +88,5 @@ def from_transport(address: str, cause: Exception, default_reason: str) -> Quora
 def from_unary_call(address: str, cause: Exception) -> QuorateError:
     """Translates the failure of a call at a node that has greeted, and so offers the service."""
     if isinstance(cause, RpcError) and cause.unimplemented and not cause.status:
-        advice = "restart all nodes with the new release, then run 'kvctl cluster upgrade'"
-        return QuorateError("NOT_BUILT", f"{address} does not know this call, because it runs an earlier release; {advice}")
+        return QuorateError("NOT_BUILT", f"{address} does not know this call; check that all proxies on the way pass it on")
     return from_transport(address, cause, "CONNECTION_LOST")

@@ -1,12 +1,8 @@
 """Says when values expire."""
 
-import math
-import time
 from collections.abc import Sequence
 
 from . import _messages as pb
-
-MAX_LIFE_SECONDS = 3650 * 86400
 
 
 def duration(seconds: float) -> pb.Duration:
@@ -28,9 +24,6 @@ def keep_expiry(options: pb.WriteOptions, replaced: Sequence[pb.Sibling]) -> Non
     expiry = latest_expiry(replaced)
     if expiry is not None:
         options.kept_expiry.expire_time.CopyFrom(expiry)
-        # Nodes of releases without kept_expiry use the time that is left.
-        seconds_left = math.ceil(_epoch_seconds(expiry) - time.time())
-        options.expire_after.seconds = min(max(seconds_left, 1), MAX_LIFE_SECONDS)
 
 
 def _epoch_seconds(timestamp: pb.Timestamp) -> float:

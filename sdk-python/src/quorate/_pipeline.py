@@ -81,12 +81,11 @@ class Pipeline:
         self._unary_calls = 0
         self._connected = False
         self._greeted = False
-        self._offers_pings = False
         self._retired = False
         self._pinged = self.answered
         self._opened_at = 0.0
         self._silent_since = 0.0
-        self._time_millis = self._lead_millis = 0  # The last message has told these. Nodes up to release 1.1.0 do not.
+        self._time_millis = self._lead_millis = 0  # The last message has told these.
         self._told_at = 0.0
         self._closing: asyncio.TimerHandle | None = None
 
@@ -101,7 +100,7 @@ class Pipeline:
     @property
     def in_doubt(self) -> bool:
         """Whether the node may have frozen since its last answer, or the network has forgotten the connection, and a ping would tell."""
-        return self._offers_pings and (self.doubted or self.answered.age() >= TRUST_SECONDS)
+        return self._greeted and (self.doubted or self.answered.age() >= TRUST_SECONDS)
 
     async def run(self, connect_seconds: float) -> Exception:
         """Connects, lasts as long as the stream does, and returns why that has ended."""
@@ -130,7 +129,7 @@ class Pipeline:
                 self._connection.send(self._stream, message)
         if queue and not self._stream.unsent:
             # A pong tells whether the calls that count are a backlog. While pongs make room, each is followed by the next ping at once.
-            self.pulse.ping(now, 0 if self.pulse.backlog is False else PING_INTERVAL_SECONDS)
+            self.pulse.ping(now, PING_INTERVAL_SECONDS if self.pulse.backlog else 0)
 
     def retire(self) -> None:
         """Closes the connection as soon as the attempts under way have their answers, or are out of time."""
@@ -224,7 +223,7 @@ class Pipeline:
             attempt.since = now
             if attempt.call_age:
                 attempt.request += attempt.call_age.encode(now)
-            if attempt.windows and self._time_millis:
+            if attempt.windows:
                 if delay_millis is None:
                     transfer = transfer_millis(sum(each.size for each in batch), state.request_bytes, len(state.ring.members))
                     delay_millis = int(1000 * self.pulse.round_trip_seconds) + transfer
@@ -236,7 +235,7 @@ class Pipeline:
                 attempt.overdue_at = overdue_at  # A page of a scan or a watch takes long at a healthy node too.
             elif attempt.operation in TRANSACTIONS:
                 attempt.overdue_at = overdue_at + transfer_millis(attempt.size, state.request_bytes, len(state.ring.members)) / 1000
-                if attempt.operation == "transact_write" and self._time_millis:
+                if attempt.operation == "transact_write":
                     attempt.request += _start_time(self._node_millis(now) - int(1000 * (now - attempt.began)))
             if attempt.operation in _UNARY_METHODS:
                 self._unary_calls += 1
@@ -276,8 +275,8 @@ class Pipeline:
         if self._is_sign_of_life(response):
             self.answered, self.doubted = Moment.now(), False
         if response.pong:
-            self.pulse.ponged(self._ticker.looked_at, now, backlog=response.backlog if response.HasField("backlog") else None)
-            if self.pulse.backlog is False:
+            self.pulse.ponged(self._ticker.looked_at, now, backlog=response.backlog)
+            if not response.backlog:
                 self._limit.release()
         if response.outcomes:
             self._silent_since = now
@@ -322,9 +321,7 @@ class Pipeline:
         self._greeted = True
         self._boot = greeting.boot
         self._cluster_id = greeting.cluster_id
-        if greeting.pings:
-            self._offers_pings = True
-            self.pulse.start_pings(self._send_ping, now - self._opened_at, now)
+        self.pulse.start_pings(self._send_ping, now - self._opened_at, now)
         self._events.on_greeting(self)
 
     def _send_ping(self) -> None:

@@ -17,13 +17,13 @@ MIN_DOWNLOAD_BYTES = 8 << 10  #: On a slow line, an answer of this size keeps th
 
 
 class Pulse:
-    """The lag and the share of one stream. Until a greeting offers pings, only a long silence gives it a lag."""
+    """The lag and the share of one stream. Until its greeting, only a long silence gives it a lag."""
 
     def __init__(self) -> None:
         self.lag_millis = 0.0  #: This is infinite while the node is silent.
         self.share = FULL_SHARE
         self.ping_open = False
-        self.backlog: bool | None = None  #: The last pong has said this. Nodes up to release 1.3.0 do not tell.
+        self.backlog = False  #: The last pong has said this.
         self.round_trip_seconds = 0.0  #: This is the time of the quickest ping.
         self.overloaded_at = -math.inf
         self._send_ping: Callable[[], None] | None = None
@@ -40,7 +40,7 @@ class Pulse:
 
     @property
     def silent(self) -> bool:
-        """Whether no byte has come for half a second while a ping is open, or without pings while a call waits."""
+        """Whether no byte has come for half a second while a ping is open, or while a call waits for the greeting."""
         return self.lag_millis == math.inf
 
     @property
@@ -68,7 +68,7 @@ class Pulse:
         self.ping(now)
 
     def ping(self, now: float, interval_seconds: float = PING_INTERVAL_SECONDS) -> None:
-        """Does nothing if the node offers no pings, a ping is open, or the last one is too recent."""
+        """Does nothing if the node has not greeted, a ping is open, or the last one is too recent."""
         if self._send_ping and not self.ping_open and now - self._pinged_at >= interval_seconds:
             self.ping_open = True
             self._pinged_at = now
@@ -83,7 +83,7 @@ class Pulse:
         elif self.lag_millis == math.inf:
             self.lag_millis = 1000 * (now - self._pinged_at - self.round_trip_seconds)
 
-    def ponged(self, looked_at: float, now: float, *, backlog: bool | None) -> None:
+    def ponged(self, looked_at: float, now: float, *, backlog: bool) -> None:
         if not self.ping_open:
             return
         self.backlog = backlog
@@ -105,10 +105,8 @@ class Pulse:
         elif self.lagging or self._heard_at + PING_AFTER_SECONDS <= looked_at:
             self.ping(now)
 
-    def is_prompt(self, sent_at: float, overdue_at: float, now: float) -> bool:
+    def is_prompt(self, overdue_at: float, now: float) -> bool:
         """Whether a ping shows that neither the line nor a queue holds up an overdue call. This sends the ping that finds that out."""
-        if self._send_ping is None:
-            return self._heard_at > sent_at
         prompt = overdue_at - self._last_pinged_at <= PING_INTERVAL_SECONDS and not self.backlog and not self.lagging
         if not prompt:
             self.ping(now)

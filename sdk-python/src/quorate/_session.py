@@ -20,12 +20,8 @@ from ._tasks import Tasks
 
 MAX_REQUEST_BYTES = 2 << 20
 REFRESH_PAUSE_SECONDS = 0.25
-TYPES_LEVEL = 6
-CHANGES_LEVEL = 7
-EXACT_EXPIRY_LEVEL = 8
-QUERY_LEVEL = 8
-TRANSACTIONS_LEVEL = 11
-_LEVEL_3_OPTIONS = ("ttl", "touch", "if_current")
+OLDEST_LEVEL = 11  #: Nodes of a lower level may ignore the fields that they do not know.
+OLDEST_RELEASE = "1.4.0"  #: This release raises a cluster of any lower level to that one.
 
 
 class Session:
@@ -41,7 +37,7 @@ class Session:
         self._last_fetched = 0  # The number of the last fetch that brought a ring.
         self._refreshing = False
 
-    async def run(self, call: Call[Response], *, needs_exact_expiry: bool = False) -> Response:
+    async def run(self, call: Call[Response]) -> Response:
         """Returns the response, or raises QuorateError."""
         began = time.monotonic()
         target = call.target
@@ -49,23 +45,13 @@ class Session:
             # A node ends the stream of a message that is too large, which would fail all the other calls on it.
             if len(call.encoded) > MAX_REQUEST_BYTES and call.operation not in TRANSACTIONS:
                 raise QuorateError("VALUE_TOO_LARGE", f"key and value have {len(call.encoded)} bytes; nodes take at most 1 MiB")
-            if not self.state.ring.epoch:
+            # A client whose calls are all refused here would never hear of an upgrade, so it asks again.
+            # The level is 0 until the first ring.
+            if self.state.ring.level < OLDEST_LEVEL:
                 await self.fetch_ring(target.deadline)
-            # Older nodes would ignore these options without an error.
-            if self.state.ring.level < 3 and (ignored := [name for name in _LEVEL_3_OPTIONS if target.options.get(name)]):
-                raise QuorateError("NOT_BUILT", f"{ignored[0]} needs cluster level 3; nothing was sent; run 'kvctl cluster upgrade'")
-            if needs_exact_expiry:
-                await self._require_level(EXACT_EXPIRY_LEVEL, "ensure_ttl and increment_with_result", target.deadline)
-            elif call.operation in ("increment", "update_set"):
-                await self._require_level(TYPES_LEVEL, "bucket types", target.deadline)
-            elif call.operation == "changes":
-                await self._require_level(CHANGES_LEVEL, "watches", target.deadline)
-            elif call.operation in TRANSACTIONS:
-                await self._require_level(TRANSACTIONS_LEVEL, "transactions", target.deadline)
-            elif call.operation == "query":
-                await self._require_level(QUERY_LEVEL, "queries", target.deadline)
-                if not self.state.ring.has_separator(target.bucket):
-                    await self.fetch_ring(target.deadline)  # The bucket was probably created since.
+                self._require_level()
+            if call.operation == "query" and not self.state.ring.has_separator(target.bucket):
+                await self.fetch_ring(target.deadline)  # The bucket was probably created since.
             response = await call.run(self._router)
         except QuorateError as error:
             error.key = key_text(target.key)
@@ -104,11 +90,10 @@ class Session:
                 self.state.ring = Ring(topology, self.state.client.seeds, self.state.client.datacenter)
                 self._last_fetched = self._fetches_begun
 
-    async def _require_level(self, level: int, features: str, deadline: float) -> None:
-        if self.state.ring.level < level:
-            await self.fetch_ring(deadline)  # A client that sends nothing else would never hear of an upgrade.
-        if self.state.ring.level < level:
-            raise QuorateError("NOT_BUILT", f"{features} need cluster level {level}; nothing was sent; run 'kvctl cluster upgrade'")
+    def _require_level(self) -> None:
+        if (level := self.state.ring.level) < OLDEST_LEVEL:
+            problem = f"the cluster has level {level}, and this SDK needs level {OLDEST_LEVEL}; nothing was sent"
+            raise QuorateError("NOT_BUILT", f"{problem}. Install Quorate {OLDEST_RELEASE} on all nodes, and run 'kvctl cluster upgrade'")
 
     def _refresh_ring(self, announcing: Node | None) -> None:
         if self.state.ring.epoch and not self._refreshing and not self.state.client.closed:

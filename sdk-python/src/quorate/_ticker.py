@@ -15,7 +15,7 @@ MAX_STEP_SECONDS = 0.05  #: A tick that a blocked event loop has delayed adds at
 
 def is_overdue(attempt: Attempt, now: float) -> bool:
     """Whether the attempt has taken too long at a node that answers pings at once. The event loop of its key may hang, or a replica."""
-    return attempt.overdue_at <= now and attempt.pulse.is_prompt(attempt.since, attempt.overdue_at, now)
+    return attempt.overdue_at <= now and attempt.pulse.is_prompt(attempt.overdue_at, now)
 
 
 def _waits_from(attempt: Attempt) -> float:

@@ -38,7 +38,7 @@ export async function create(store: Store, scope: Scope, value: Uint8Array): Pro
 
 async function isAlone(store: Store, scope: Scope, value: Uint8Array, report: Report): Promise<boolean> {
   if (report.contested) return false;
-  if (report.alone || store.session.ring.level < 3) return true;
+  if (report.alone) return true;
 
   // If two writers each reach a majority of the owners and then read a majority, at least one sees the other's value.
   const seen = await readMajority(store, scope);

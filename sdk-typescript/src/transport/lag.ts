@@ -17,16 +17,16 @@ const LONGEST_GREETING_MILLIS = 1000;
  * first tick may follow an event at once, so a time has passed only when the count exceeds it.
  */
 export class Lag {
-  /** Whether the node has greeted, and has offered pings. */
-  answersPings = false;
   /** Whether a ping has had no pong yet. */
   pinging = false;
   /** The percentage of its keys that the node asks for. */
   share = FULL_SHARE;
   /** The time of the quickest ping. */
   roundTripMillis = 0;
-  /** The last pong has said this. Nodes up to release 1.3.0 do not tell. */
-  private backlog: boolean | undefined;
+  /** The last pong has said this. */
+  private backlog = false;
+  /** Whether the node has greeted. It gets no ping before that. */
+  private answersPings = false;
   /** The time for which calls or a ping have waited since the node's last bytes. */
   private quietMillis = 0;
   private sincePingMillis = Infinity;
@@ -66,7 +66,7 @@ export class Lag {
   /** Whether a stream at its limit should ping. While pongs make room, each is followed by the next ping at once. */
   get pingIsDueIfFull(): boolean {
     if (!this.answersPings || this.pinging) return false;
-    return this.backlog === false || this.sincePingMillis > PING_INTERVAL_MILLIS;
+    return !this.backlog || this.sincePingMillis > PING_INTERVAL_MILLIS;
   }
 
   /** Whether ticks are needed even if no call waits. */
@@ -88,16 +88,15 @@ export class Lag {
    * time. Otherwise a ping becomes due.
    */
   checkPrompt(overdueForMillis: number): boolean {
-    if (!this.answersPings) return !this.silent;
     const recent = this.sinceAnsweredPingMillis - overdueForMillis <= PING_INTERVAL_MILLIS;
     const prompt = recent && !this.backlog && this.millis <= TOLERATED_LAG_MILLIS;
     this.pingIsWanted ||= !prompt && !this.pinging;
     return prompt;
   }
 
-  /** Returns whether a recent pong tells how the line is now, or no ping can tell. Otherwise a ping becomes due. */
+  /** Returns whether a recent pong tells how the line is now. Otherwise a ping becomes due. */
   checkKnown(): boolean {
-    const known = !this.answersPings || this.sincePongMillis <= PING_INTERVAL_MILLIS;
+    const known = this.sincePongMillis <= PING_INTERVAL_MILLIS;
     this.pingIsWanted ||= !known && !this.pinging;
     return known;
   }
@@ -110,9 +109,9 @@ export class Lag {
   }
 
   /** Until the first pong, the wait for the greeting stands in for the round trip. So a distant node is not late. */
-  greeted(answersPings: boolean): void {
-    this.answersPings = answersPings;
-    if (answersPings) this.roundTripMillis = Math.min(this.quietMillis, LONGEST_GREETING_MILLIS);
+  greeted(): void {
+    this.answersPings = true;
+    this.roundTripMillis = Math.min(this.quietMillis, LONGEST_GREETING_MILLIS);
   }
 
   /** Bytes end a silence but no ping, since they may have left the node long before it. */
@@ -126,7 +125,7 @@ export class Lag {
     this.sincePingMillis = 0;
   }
 
-  ponged(backlog?: boolean): void {
+  ponged(backlog = false): void {
     if (!this.pinging) return;
     this.pinging = false;
     this.backlog = backlog;

@@ -160,9 +160,6 @@ export class Node implements PipelineOwner, Ticking {
     } else if (active.lag.pingIsDue) {
       active.ping();
       host.ticker.add(this);
-    } else if (active.lag.silent && !active.lag.answersPings && active.idle) {
-      // This node owes no answer and takes no pings, so it would never send anything on this connection.
-      this.replaceConnection();
     }
   }
 
@@ -298,9 +295,9 @@ export class Node implements PipelineOwner, Ticking {
     for (const attempt of attempts) this.queueFor(attempt).push(attempt);
   }
 
-  /** Returns whether the node has answered within this time, or offers no pings. */
+  /** Returns whether the node has answered within this time, or is still to greet. */
   private hasProof(withinMillis: number): boolean {
-    return !this.active?.lag.answersPings || this.active.proofAgeMillis <= withinMillis;
+    return !this.active?.greeting || this.active.proofAgeMillis <= withinMillis;
   }
 
   /** Returns what {@link hasProof} does. Without a proof, a ping is open afterwards. */

@@ -73,7 +73,7 @@ export class Pipeline {
   private watchdog: NodeJS.Timeout | undefined;
   private silentSeconds = 0;
   private lastId = 0;
-  /** The last message has told these times. Nodes up to release 1.1.0 tell none. */
+  /** The last message has told these times. */
   private timeMillis = 0;
   private leadMillis = 0;
   private toldAt = 0;
@@ -170,7 +170,7 @@ export class Pipeline {
         this.callUnary(attempt, QUERY, serialize(QueryRequest, request.message), QueryResponse);
       } else if (request.kind === 'transact_write') {
         // The start time keeps a node that resumes after a long pause from running the request again.
-        const startTime = this.timeMillis ? toDuration(nodeMillis - (now - attempt.began)) : undefined;
+        const startTime = toDuration(nodeMillis - (now - attempt.began));
         const message = serialize(TransactWriteRequest, { ...request.message, startTime });
         this.callUnary(attempt, TRANSACT_WRITE, message, TransactWriteResponse);
       } else if (request.kind === 'transact_get') {
@@ -182,7 +182,7 @@ export class Pipeline {
       } else {
         this.inFlight.set(++this.lastId, attempt);
         const { windows } = attempt;
-        if (windows && this.timeMillis) {
+        if (windows) {
           attempt.window = windows.open(nodeMillis, delayMillis);
           const extraMillis = windows.extraMillis(delayMillis);
           attempt.overdueAfterMillis = PATIENCE_MILLIS + extraMillis;
@@ -271,12 +271,12 @@ export class Pipeline {
     if (timely || awaited || waitedFor) this.provenAt = this.ticker.now();
     if (pong) this.lag.ponged(backlog);
     this.limit.advance(this.toldAt, this.lag.roundTripMillis);
-    if (pong && backlog === false) this.limit.release();
+    if (pong && !backlog) this.limit.release();
     if (greeting && !this.greeting) {
       this.greeting = greeting;
-      this.lag.greeted(greeting.pings);
+      this.lag.greeted();
       // The first ping shows how long the way takes, which is no fault of the node.
-      if (greeting.pings) this.ping();
+      this.ping();
     }
     this.heardMessage();
     for (const outcome of outcomes) {

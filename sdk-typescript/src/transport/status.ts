@@ -26,10 +26,9 @@ export function grpcError(address: string, cause: Error & Partial<ServiceError>,
 /** Translates the failure of a call at a node that has greeted, and so offers the service. */
 export function unaryError(address: string, cause: ServiceError): QuorateError {
   if (cause.code === Code.UNIMPLEMENTED && cause.metadata.get('grpc-status-details-bin').length === 0) {
-    const advice = "restart all nodes with the new release, then run 'kvctl cluster upgrade'";
     return new QuorateError(
       'NOT_BUILT',
-      `${address} does not know this call, because it runs an earlier release; ${advice}`,
+      `${address} does not know this call; check that all proxies on the way pass it on`,
     );
   }
   return grpcError(address, cause, 'CONNECTION_LOST');
