@@ -207,8 +207,7 @@ public final class DiskRemoval {
                 for (NodeId other : others) {
                     CatchUpReport report = reports.get(other);
                     if (report == null) {
-                        done.accept(
-                                DiskVerdict.blocked(other + " does not answer, or runs an earlier release", STATUS));
+                        done.accept(DiskVerdict.blocked(other + " does not answer", STATUS));
                         return;
                     }
                     if (report.ringVersion() != ring.version().packed()) {

@@ -52,7 +52,7 @@ final class RingLog {
         }
     }
 
-    /** From level 3 on, the buckets of the file no longer count. An operator who has edited them has to learn that. */
+    /** Once the ring has buckets, those of the file no longer count. An operator who has edited them has to learn that. */
     void compareBuckets(RingState ring, List<Bucket> configured) {
         BucketCatalog catalog = ring.buckets().or(configured);
         for (Bucket bucket : configured) {

@@ -59,7 +59,6 @@ public final class LogAppender {
         this.syncNanos = metrics.histogram("log_sync_nanos", "Duration of one write and sync");
         this.groupBatches = metrics.histogram("log_group_batches", "Batches in one sync");
         this.bytesSynced = metrics.counter("log_bytes_total", "Bytes synced");
-        // Dashboards of earlier releases may ask for it.
         metrics.gauge("log_queue_bytes", "Bytes not yet synced", () -> queuedBytes);
     }
 
