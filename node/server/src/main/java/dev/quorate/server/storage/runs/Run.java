@@ -2,7 +2,6 @@ package dev.quorate.server.storage.runs;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +28,10 @@ public interface Run {
     RunCursor cursor(RunReader reader, KeyHash first, KeyHash last);
 
     /** A hash of its range with about that share of its bytes before it, from 0 to below 1. For samples: damage may make it wrong. */
-    default KeyHash hashAt(double share) {
-        RangeId range = info().range();
-        long offset = ((long) (share * 0x1p63) << 1) >>> (2 * range.depth());
-        return new KeyHash(range.first().high() + offset, 0);
-    }
+    KeyHash hashAt(double share);
 
     /** Call after the last read. */
     void close();
-
-    /** Runs after {@link #close} if the manifest no longer lists the run. */
-    default void retired() throws IOException {}
 
     /** The unverified {@link BucketIndex} of the span with this hash; null if the run has none. */
     default @Nullable ByteBuffer bucketIndex(KeyHash hash) {

@@ -209,9 +209,6 @@ public final class RunStore {
         commit(removed, added, host);
         awaitReaders();
         discard(removed);
-        for (Run run : removed) {
-            run.retired();
-        }
     }
 
     /** Returns when all reads have ended that began before the call (rules.md R6). */

@@ -27,5 +27,10 @@ record SizedRun(RunInfo info) implements Run {
     }
 
     @Override
+    public KeyHash hashAt(double share) {
+        throw new AssertionError("a policy has read a block");
+    }
+
+    @Override
     public void close() {}
 }
