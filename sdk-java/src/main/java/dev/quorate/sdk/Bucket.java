@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Cluster level</h2>
  *
- * <p>Expiry, touch, {@code ifCurrent} and scans need level 3, the types level 6, watches level 7, and queries, {@code expireTime}, {@code ensureTtl} and {@code incrementWithResult} level 8. Below that, such a call fails with {@code NOT_BUILT} and is not sent.
+ * <p>All calls need cluster level 11. Below that, a call fails with {@code NOT_BUILT} and is not sent.
  *
  * <h2>Threads</h2>
  *
@@ -160,7 +160,7 @@ public final class Bucket<T> {
      * Creates a key. In a linearizable bucket this is atomic: of writers that race for the key, exactly one succeeds.
      *
      * <p>Its use in a bucket of siblings is deprecated. There, at most one writer succeeds. With {@link Consistency#LOCAL_QUORUM} that holds only among the writers
-     * of one datacenter, and below cluster level 3 only among those that reach the same coordinator. A W below a majority does not weaken it:
+     * of one datacenter. A W below a majority does not weaken it:
      * success still needs a majority of the owners.
      *
      * <p>If an owner had accepted another value meanwhile, this call deletes its own value again, within a second timeout. Readers may have seen
@@ -426,7 +426,7 @@ public final class Bucket<T> {
     }
 
     public long increment(byte[] key, long amount, WriteOptions options) {
-        return waiting.await(incremented(key, amount, options, false, true), options.timeout(), true)
+        return waiting.await(incremented(key, amount, options, true), options.timeout(), true)
                 .value();
     }
 
@@ -436,7 +436,7 @@ public final class Bucket<T> {
     }
 
     public Increment incrementWithResult(byte[] key, long amount, WriteOptions options) {
-        return waiting.await(incremented(key, amount, options, true, true), options.timeout(), true);
+        return waiting.await(incremented(key, amount, options, true), options.timeout(), true);
     }
 
     public CompletableFuture<Long> incrementAsync(String key, long amount) {
@@ -444,20 +444,19 @@ public final class Bucket<T> {
     }
 
     public CompletableFuture<Long> incrementAsync(byte[] key, long amount, WriteOptions options) {
-        return CallFuture.mapped(incremented(key, amount, options, false, false), Increment::value, engine);
+        return CallFuture.mapped(incremented(key, amount, options, false), Increment::value, engine);
     }
 
     public CompletableFuture<Increment> incrementWithResultAsync(byte[] key, long amount, WriteOptions options) {
-        return incremented(key, amount, options, true, false);
+        return incremented(key, amount, options, false);
     }
 
-    private CompletableFuture<Increment> incremented(
-            byte[] key, long amount, WriteOptions options, boolean needsExpiry, boolean wait) {
+    private CompletableFuture<Increment> incremented(byte[] key, long amount, WriteOptions options, boolean wait) {
         requireNonNull(key, "key");
         requireNonNull(options, "options");
         try {
-            IncrementCall call = new IncrementCall(
-                    engine, name(), key.clone(), amount, options, needsExpiry, calls.startNanos(wait));
+            IncrementCall call =
+                    new IncrementCall(engine, name(), key.clone(), amount, options, calls.startNanos(wait));
             call.demand = shape.demand();
             engine.submit(call, key.length, wait);
             return call.result;

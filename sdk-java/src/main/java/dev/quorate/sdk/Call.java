@@ -168,16 +168,6 @@ abstract class Call<A> implements Runnable {
         return false;
     }
 
-    /** The option or method of this call that needs {@link #featureLevel}; null if there is none. */
-    @Nullable
-    String feature() {
-        return null;
-    }
-
-    int featureLevel() {
-        return TopologyCheck.LIFECYCLE_LEVEL;
-    }
-
     /** Ends a call that needs nothing but this ring, and returns whether it has. */
     boolean endsWith(Ring ring) {
         return false;

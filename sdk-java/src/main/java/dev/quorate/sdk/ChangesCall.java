@@ -21,18 +21,8 @@ final class ChangesCall extends PageCall<ChangesResponse> {
     }
 
     @Override
-    String feature() {
-        return "watch";
-    }
-
-    @Override
     boolean needsPresentTopology() {
         return first;
-    }
-
-    @Override
-    int featureLevel() {
-        return TopologyCheck.CHANGES_LEVEL;
     }
 
     @Override

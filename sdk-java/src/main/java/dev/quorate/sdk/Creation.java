@@ -2,7 +2,6 @@ package dev.quorate.sdk;
 
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.sdk.routing.BucketType;
-import dev.quorate.sdk.routing.Ring;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -83,8 +82,7 @@ final class Creation<T> {
         if (report.contested()) {
             return withdraw(written, round, lane);
         }
-        Ring ring = engine.ring();
-        if (report.alone() || (ring != null && ring.level() < TopologyCheck.LIFECYCLE_LEVEL)) {
+        if (report.alone()) {
             return CompletableFuture.completedFuture(written);
         }
         return readMajority()

@@ -323,7 +323,7 @@ final class Engine implements Cluster.Listener {
             fail(call, call.refusal(QuorateException.Reason.QUORUM_INVALID, objection));
             return;
         }
-        String missingLevel = TopologyCheck.missingLevel(call, known);
+        String missingLevel = TopologyCheck.missingLevel(known);
         if (missingLevel != null && call.topologyRefreshed) {
             fail(call, call.refusal(QuorateException.Reason.NOT_BUILT, missingLevel));
             return;

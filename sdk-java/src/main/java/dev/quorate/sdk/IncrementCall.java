@@ -11,38 +11,15 @@ import java.time.Instant;
 /** An increment. It uses no lane: increments commute, and a busy key would get only one for each round trip. */
 final class IncrementCall extends MutationCall<Increment> {
     private final long amount;
-    private final boolean needsExpiry;
 
-    /** @param needsExpiry whether the program gets the expiry, which earlier releases leave out as if there were none */
-    IncrementCall(
-            Engine engine,
-            String bucket,
-            byte[] key,
-            long amount,
-            WriteOptions options,
-            boolean needsExpiry,
-            long startNanos) {
+    IncrementCall(Engine engine, String bucket, byte[] key, long amount, WriteOptions options, long startNanos) {
         super(engine, bucket, key, options, false, startNanos);
         this.amount = amount;
-        this.needsExpiry = needsExpiry;
     }
 
     @Override
     public RequestKind kind() {
         return RequestKind.INCREMENT;
-    }
-
-    @Override
-    String feature() {
-        if (options.ensureTtl()) {
-            return "ensureTtl";
-        }
-        return needsExpiry ? "incrementWithResult" : "increment";
-    }
-
-    @Override
-    int featureLevel() {
-        return options.ensureTtl() || needsExpiry ? TopologyCheck.EXACT_EXPIRY_LEVEL : super.featureLevel();
     }
 
     @Override

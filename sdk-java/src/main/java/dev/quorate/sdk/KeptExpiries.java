@@ -4,8 +4,6 @@ import com.google.protobuf.Timestamp;
 import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.WriteOptions;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
@@ -14,7 +12,7 @@ final class KeptExpiries {
     private KeptExpiries() {}
 
     /** Without a value to take the expiry from, the options stay as they are. Of several values, the one that lives longest counts. */
-    static void keep(List<Sibling> read, Instant now, WriteOptions.Builder options) {
+    static void keep(List<Sibling> read, WriteOptions.Builder options) {
         List<Sibling> values = read.stream().filter(Sibling::hasValue).toList();
         if (values.isEmpty()) {
             return;
@@ -27,9 +25,6 @@ final class KeptExpiries {
                 .map(Sibling::getExpireTime)
                 .max(Comparator.comparing(Versioned::instant))
                 .orElseThrow();
-        // Nodes of earlier releases ignore kept_expiry, and would store the value for ever without expire_after.
-        options.setKeptExpiry(KeptExpiry.newBuilder().setExpireTime(latest))
-                .setExpireAfter(
-                        Options.toWire(Options.nearestLifetime(Duration.between(now, Versioned.instant(latest)))));
+        options.setKeptExpiry(KeptExpiry.newBuilder().setExpireTime(latest)).clearExpireAfter();
     }
 }

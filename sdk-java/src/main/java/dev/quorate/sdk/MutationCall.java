@@ -42,9 +42,4 @@ abstract class MutationCall<A> extends Call<A> {
     final boolean isLocalQuorum() {
         return options.consistency() == Consistency.LOCAL_QUORUM && options.w() == null;
     }
-
-    @Override
-    int featureLevel() {
-        return TopologyCheck.TYPES_LEVEL;
-    }
 }

@@ -42,12 +42,6 @@ final class Options {
         }
     }
 
-    /** Rounded up to whole seconds, and within the bounds that nodes accept. */
-    static Duration nearestLifetime(Duration left) {
-        long seconds = left.toSeconds() + (left.toNanosPart() > 0 ? 1 : 0);
-        return Duration.ofSeconds(Math.max(1, Math.min(seconds, LONGEST_LIFETIME.toSeconds())));
-    }
-
     static Duration cappedLifetime(Duration lifetime) {
         return lifetime.compareTo(LONGEST_LIFETIME) > 0 ? LONGEST_LIFETIME : lifetime;
     }

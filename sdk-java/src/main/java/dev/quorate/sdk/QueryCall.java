@@ -34,16 +34,6 @@ final class QueryCall extends Call<QueryResponse> {
     }
 
     @Override
-    String feature() {
-        return "query";
-    }
-
-    @Override
-    int featureLevel() {
-        return TopologyCheck.QUERY_LEVEL;
-    }
-
-    @Override
     MessageLite request(AttemptExchange leaving) {
         return request;
     }

@@ -83,7 +83,7 @@ public final class QuorateClient implements AutoCloseable {
         return new Transaction(engine);
     }
 
-    /** Reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much as a write. Needs cluster level 11. */
+    /** Reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much as a write. */
     public ItemValues transactGet(Item<?>... items) {
         return transactGet(List.of(requireNonNull(items, "items")), null);
     }

@@ -5,7 +5,6 @@ import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.sdk.transport.Exchange.RequestKind;
 import dev.quorate.sdk.transport.NodeConnection;
-import org.jspecify.annotations.Nullable;
 
 /** A get. */
 final class ReadCall<T> extends Call<Versioned<T>> {
@@ -38,12 +37,6 @@ final class ReadCall<T> extends Call<Versioned<T>> {
     @Override
     boolean isLocalQuorum() {
         return localQuorum;
-    }
-
-    @Override
-    @Nullable
-    String feature() {
-        return request.hasTouch() ? "touch" : null;
     }
 
     @Override

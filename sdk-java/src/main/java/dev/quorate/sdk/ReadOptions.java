@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the deadline of the whole call, retries included
  * @param mode which nodes count
  * @param touch moves the expiry of each value that has one to this time from now, 1 ms to 3650 days, unless that gains less than a tenth of
- *     it. Makes no conflict, and never shortens a life. Needs cluster level 3
+ *     it. Makes no conflict, and never shortens a life.
  */
 public record ReadOptions(
         Consistency consistency,

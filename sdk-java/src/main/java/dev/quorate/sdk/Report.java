@@ -16,7 +16,7 @@ import java.util.List;
  * @param alone for a write with a condition: more than half of the owners stored it, and none held another value. Of conditional writes
  *     that did not know of each other, at most one is alone while their values live
  * @param contested for a write with a condition: an owner held another value, which is now a sibling. If neither this nor {@code alone} is
- *     set, too few owners could tell, a delete was concurrent, or the cluster is below level 3
+ *     set, too few owners could tell, or a delete was concurrent
  * @param overwrote for a plain write (see {@link Bucket}): it superseded every write that a majority of the owners had acknowledged before it
  *     began. False if W is below a majority, or if too few owners answered a sloppy put or add. Below level 12, it is also false if a retry wrote it
  * @param rewritten always false from level 12 on, where a write is stored once. Below that level: an owner held a value that the coordinator

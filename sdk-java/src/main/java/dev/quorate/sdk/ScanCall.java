@@ -21,11 +21,6 @@ final class ScanCall extends PageCall<ScanResponse> {
     }
 
     @Override
-    String feature() {
-        return "scan";
-    }
-
-    @Override
     boolean needsPresentTopology() {
         return first;
     }

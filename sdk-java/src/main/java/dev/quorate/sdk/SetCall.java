@@ -88,11 +88,6 @@ final class SetCall<T> extends MutationCall<Report> {
     }
 
     @Override
-    String feature() {
-        return "a change of a set";
-    }
-
-    @Override
     MessageLite request(AttemptExchange leaving) {
         var attempt = optionsOfAttempt();
         setWindow(attempt, leaving);

@@ -8,17 +8,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps calls from a cluster whose level is too low for them: nodes of earlier releases ignore the fields that they do not know, and would
- * store a value without its expiry or condition. The known level may be out of date, so such calls first wait for the present topology. Those that
+ * Keeps calls from a cluster whose level is too low: its nodes may ignore the fields that they do not know, and would store a value without its
+ * expiry or condition. The known level and buckets may be out of date, so a call that they rule out first waits for the present topology. Calls that
  * began before a request share it. Confined to the client's loop.
  */
 final class TopologyCheck {
-    static final int LIFECYCLE_LEVEL = 3;
-    static final int TYPES_LEVEL = 6;
-    static final int CHANGES_LEVEL = 7;
-    static final int EXACT_EXPIRY_LEVEL = 8;
-    static final int QUERY_LEVEL = 8;
-    static final int TRANSACTIONS_LEVEL = 11;
+    private static final int OLDEST_LEVEL = 11;
+
+    /** It raises a cluster of any lower level to {@link #OLDEST_LEVEL}. */
+    private static final String OLDEST_RELEASE = "1.4.0";
 
     private record Request(Node node, boolean wasConnected, long sentAtNanos) {}
 
@@ -33,17 +31,13 @@ final class TopologyCheck {
         this.dispatch = dispatch;
     }
 
-    /** Why the call must not be sent under this ring; null if it may. */
-    static @Nullable String missingLevel(Call<?> call, Ring known) {
-        String feature = known.level() >= call.featureLevel() ? null : call.feature();
-        if (feature == null) {
-            return null;
-        }
-        return feature + " needs cluster level " + call.featureLevel() + ", and "
-                + (known.level() == 0
-                        ? "a node runs an earlier release; nothing was written. Restart all nodes with the new release, then run"
-                        : "the cluster has level " + known.level() + "; nothing was written. Run")
-                + " 'kvctl cluster upgrade'";
+    /** Why no call must be sent under this ring; null if all may. */
+    static @Nullable String missingLevel(Ring known) {
+        return known.level() >= OLDEST_LEVEL
+                ? null
+                : "the cluster has level " + known.level() + ", and this SDK needs level " + OLDEST_LEVEL
+                        + "; nothing was sent. Install Quorate " + OLDEST_RELEASE
+                        + " on all nodes, and run 'kvctl cluster upgrade'";
     }
 
     /** @param node is asked unless a request is under way */

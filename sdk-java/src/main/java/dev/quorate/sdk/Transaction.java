@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to 128 actions, each on another key of a linearizable bucket. Nothing is sent before {@link #commit}, which applies all of them at one moment, or none. Needs
- * cluster level 11. Not thread-safe.
+ * Up to 128 actions, each on another key of a linearizable bucket. Nothing is sent before {@link #commit}, which applies all of them at one moment, or none.
+ * Not thread-safe.
  *
  * <pre>{@code
  * client.transaction()

@@ -57,14 +57,4 @@ abstract class TransactionCall<A> extends Call<A> {
     final int requestBytes() {
         return bytes;
     }
-
-    @Override
-    final String feature() {
-        return "a transaction";
-    }
-
-    @Override
-    final int featureLevel() {
-        return TopologyCheck.TRANSACTIONS_LEVEL;
-    }
 }

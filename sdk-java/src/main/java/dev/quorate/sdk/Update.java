@@ -123,8 +123,7 @@ final class Update<T> {
         }
         // Two that create a key at one node shall see each other instead of leaving siblings. A coordinator that
         // still holds what the other owners know to be deleted would refuse for ever; there the context speaks.
-        boolean creates =
-                !seen.isPresent() && (!createdMeanwhile || seen.context().isEmpty());
+        boolean creates = !seen.isPresent() && !createdMeanwhile;
         WriteCall<T> write = new WriteCall<>(
                 engine,
                 shape,

@@ -250,7 +250,7 @@ public final class Versioned<T> {
 
     /**
      * When a get of a linearizable key was decided, by the clock of the node that decided it, also if the key is absent. The time from then to
-     * {@link #expiresAt()} is the life that the value had left. It is empty for other calls and buckets, and may be below cluster level 8.
+     * {@link #expiresAt()} is the life that the value had left. It is empty for other calls and buckets.
      */
     public Optional<Instant> readTime() {
         return Optional.ofNullable(origin.time()).map(Versioned::instant);

@@ -136,7 +136,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     void keepExpiryOf(Versioned<T> read) {
         if (needsExpiry) {
             needsExpiry = false;
-            KeptExpiries.keep(read.stored(), Instant.now(), wireOptions);
+            KeptExpiries.keep(read.stored(), wireOptions);
         }
     }
 
@@ -187,27 +187,6 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     @Override
     boolean isLocalQuorum() {
         return options.consistency() == Consistency.LOCAL_QUORUM && options.w() == null;
-    }
-
-    @Override
-    @Nullable
-    String feature() {
-        if (hasExpireTime()) {
-            return "expireTime";
-        }
-        if (options.ifCurrent()) {
-            return "ifCurrent";
-        }
-        return wireOptions.hasExpireAfter() ? "expireAfter" : null;
-    }
-
-    @Override
-    int featureLevel() {
-        return hasExpireTime() ? TopologyCheck.EXACT_EXPIRY_LEVEL : super.featureLevel();
-    }
-
-    private boolean hasExpireTime() {
-        return encoded != null && options.expireTime() != null;
     }
 
     @Override

@@ -24,17 +24,15 @@ import org.jspecify.annotations.Nullable;
  *     {@link Bucket}); false sends it blind, neither waiting for earlier writes of the key nor remembered for later ones
  * @param mode which nodes count
  * @param expireAfter the value is not shown after this time, 1 ms to 3650 days; only linearizable buckets keep milliseconds. A write inherits no expiry from the values that it replaces,
- *     unless {@code keepTtl} is set. Deletes ignore it. Needs cluster level 3
+ *     unless {@code keepTtl} is set. Deletes ignore it
  * @param ifCurrent refuse with {@link QuorateException.Reason#PRECONDITION_FAILED} when R owners know a value that the {@link Versioned}
- *     of the put or delete has not seen; {@code update} then reads again. Needs cluster level 3
+ *     of the put or delete has not seen; {@code update} then reads again
  * @param keepTtl the new value expires when the key's present value would have, or never if that has no expiry; of siblings, the one that lives
  *     longest counts. A put reads the key first, with the write's consistency and within its deadline, and so needs the right to read;
  *     {@code update} uses its own read. {@code expireAfter}, or else the bucket's default, then applies only if the key is absent. Deletes ignore it
- * @param ensureTtl an increment also gives {@code expireAfter}, or else the bucket's default, to a number that has no expiry. Other calls ignore it. Needs
- *     cluster level 8
+ * @param ensureTtl an increment also gives {@code expireAfter}, or else the bucket's default, to a number that has no expiry. Other calls ignore it
  * @param expireTime a put's value is not shown from this time on, even if the value that it replaces would have lived longer. With {@link Instant#MAX} it
- *     never expires. It overrides {@code expireAfter} and the bucket's default. Deletes ignore it, and increments and changes of sets refuse it. Needs
- *     cluster level 8
+ *     never expires. It overrides {@code expireAfter} and the bucket's default. Deletes ignore it, and increments and changes of sets refuse it
  */
 public record WriteOptions(
         Consistency consistency,

@@ -118,11 +118,10 @@ public final class SdkStore implements Store {
 
     private static long timeOf(Versioned<Bytes> seen) {
         return seen.readTime()
-                .orElseThrow(
-                        () -> new Refusal(
-                                Refusal.Kind.FAILED,
-                                "a read without a time",
-                                "the node gave no time for the read, which needs cluster level 8; nothing was written. Run kvctl cluster upgrade"))
+                .orElseThrow(() -> new Refusal(
+                        Refusal.Kind.FAILED,
+                        "a read without a time",
+                        "the node gave no time for the read; nothing was written. Try again"))
                 .toEpochMilli();
     }
 

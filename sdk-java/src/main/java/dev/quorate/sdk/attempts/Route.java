@@ -29,7 +29,7 @@ public interface Route<N extends Target> {
     /** Whether each connection to this address may end at another node, as behind a load balancer. */
     boolean isGateway(N node);
 
-    /** Whether the connection that would carry the call offers pings, and has brought no answer within {@link Attempts#RECENT_NANOS}. */
+    /** Whether the connection that would carry the call has brought no answer within {@link Attempts#RECENT_NANOS}. */
     boolean isQuiet(N node, long nowNanos);
 
     /** Whether the lag of the stream that would carry the call is up to date; see {@link StreamLag#knowsLag}. */

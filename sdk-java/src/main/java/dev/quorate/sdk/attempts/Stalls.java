@@ -57,8 +57,8 @@ final class Stalls<N extends Target> {
     }
 
     /**
-     * A node worth leaving a silent one for; null if there is none. Each further return to a node takes twice as long, since one without pings may be merely
-     * slower than the patience is long.
+     * A node worth leaving a silent one for; null if there is none. Each further return to a node takes twice as long, since it may merely need
+     * more time than the patience allows.
      */
     @Nullable
     N otherThan(Attempt<N> attempt, long patienceNanos, long nowNanos) {

@@ -10,31 +10,15 @@ import java.util.concurrent.TimeUnit;
 public final class StreamLag {
     private static final long BETWEEN_PINGS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The least lag of a silent node without pings, so that it is late however short the patience is. */
-    private static final long SILENT_LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** An abandoned call of its own is never answered, so only a later call can show that a node without pings has recovered. */
-    private static final int PATIENCES_UNTIL_NEXT_CHANCE = 10;
-
     /** A greeting that took longer says more about a slow start than about the distance. */
     private static final long MAX_GREETING_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** What a pong says of the stream's operations that wait at the node for their start or for the line. */
-    public enum Backlog {
-        NONE,
-        SOME,
-        /** By a node of release 1.3.0 or earlier. */
-        UNTOLD
-    }
 
     private final AwakeClock clock;
     private final Downloads downloads;
     private final long openedAtNanos;
-    private final long patienceNanos;
     private final Runnable sendPing;
 
     private boolean greeted;
-    private boolean offersPings;
     private boolean ended;
     private long heardAtNanos;
     private long heardAtAwakeNanos;
@@ -55,29 +39,22 @@ public final class StreamLag {
     private long lastLagNanos;
     private long lastPingedAtNanos;
     private long pongedAtNanos;
-    private Backlog lastBacklog = Backlog.UNTOLD;
 
-    /** Without pings: a call has waited, and nothing has come since {@link #silentSinceNanos}. */
-    private boolean silent;
+    /** Whether operations of the stream waited at the node, for their start or for the line. */
+    private boolean lastBacklog;
 
-    private long silentSinceNanos;
-    private boolean answerOwed;
-
-    /** @param patienceNanos the silence that makes a node late if it offers no pings */
-    public StreamLag(AwakeClock clock, Downloads downloads, long patienceNanos, Runnable sendPing, long nowNanos) {
+    public StreamLag(AwakeClock clock, Downloads downloads, Runnable sendPing, long nowNanos) {
         this.openedAtNanos = nowNanos;
         this.clock = clock;
         this.downloads = downloads;
-        this.patienceNanos = patienceNanos;
         this.sendPing = sendPing;
     }
 
-    public void greeted(boolean pings, long nowNanos) {
+    public void greeted(long nowNanos) {
         greeted = true;
-        offersPings = pings;
         greetingNanos = Math.min(nowNanos - openedAtNanos, MAX_GREETING_NANOS);
         heard(nowNanos);
-        if (pings && !ended) {
+        if (!ended) {
             ping(nowNanos);
         }
     }
@@ -101,8 +78,6 @@ public final class StreamLag {
         }
         heardAtAwakeNanos = clock.nanos(nowNanos);
         heardAtNanos = nowNanos;
-        silent = false;
-        answerOwed = false;
     }
 
     /** A greeting, a pong or an outcome has come. Other messages are no sign of life, since they may have lain in the socket while the client was frozen. */
@@ -113,7 +88,7 @@ public final class StreamLag {
 
     /** The monotonic clock may stand still while a machine is suspended, so the wall clock counts too. */
     public boolean isQuiet(long nowNanos, long wallMillis) {
-        return offersPings
+        return greeted
                 && (nowNanos - answeredAtNanos > Attempts.RECENT_NANOS
                         || Math.abs(wallMillis - answeredAtWallMillis) > Attempts.RECENT_NANOS / 1_000_000);
     }
@@ -125,12 +100,12 @@ public final class StreamLag {
             return Math.max(
                     0, Math.min(awakeNanos - heardAtAwakeNanos, awakeNanos - pingedAtAwakeNanos) - roundTripNanos());
         }
-        return isSilent(nowNanos) ? nowNanos - silentSinceNanos : 0;
+        return 0;
     }
 
     /** False if nothing has come for long, and a pong is late. Sends the ping that finds that out. */
     public boolean mayAnswer(long nowNanos) {
-        if (!offersPings || nowNanos - heardAtNanos < Attempts.SILENT_NANOS) {
+        if (!greeted || nowNanos - heardAtNanos < Attempts.SILENT_NANOS) {
             return true;
         }
         pingUnlessOpen(nowNanos);
@@ -138,27 +113,27 @@ public final class StreamLag {
     }
 
     public void pingUnlessOpen(long nowNanos) {
-        if (offersPings && !pingOpen && !ended) {
+        if (greeted && !pingOpen && !ended) {
             ping(nowNanos);
         }
     }
 
     /** While pongs make room under the limit, each is followed by the next ping at once. */
     public void pingForBacklog(long nowNanos) {
-        if (lastBacklog == Backlog.NONE) {
-            pingUnlessOpen(nowNanos);
-        } else if (offersPings) {
+        if (lastBacklog) {
             pingIfAllowed(nowNanos);
+        } else {
+            pingUnlessOpen(nowNanos);
         }
     }
 
     /** Whether the last ping before that time, or a later one, has returned without lag or backlog. True if no ping can tell. */
     public boolean isPromptAt(long thenNanos, long nowNanos) {
-        if (!offersPings || ended) {
+        if (!greeted || ended) {
             return true;
         }
         boolean prompt = thenNanos - lastPingedAtNanos <= BETWEEN_PINGS_NANOS
-                && lastBacklog != Backlog.SOME
+                && !lastBacklog
                 && nanos(nowNanos) <= OwnerOrder.HARMLESS_LAG_NANOS;
         if (!prompt) {
             pingIfAllowed(nowNanos);
@@ -169,19 +144,19 @@ public final class StreamLag {
     /** False while large answers may have filled the line since the last pong. A ping is open then. */
     public boolean knowsLag(long nowNanos) {
         boolean ponged = lowestNanos >= 0 && nowNanos - pongedAtNanos <= BETWEEN_PINGS_NANOS;
-        if (ponged || !downloads.areRecent(nowNanos) || !offersPings || ended) {
+        if (ponged || !downloads.areRecent(nowNanos) || !greeted || ended) {
             return true;
         }
         pingUnlessOpen(nowNanos);
         return false;
     }
 
-    /** 0 at a node without pings. */
+    /** 0 before the greeting. */
     public long roundTripNanos() {
-        return lowestNanos >= 0 ? lowestNanos : offersPings ? greetingNanos : 0;
+        return lowestNanos >= 0 ? lowestNanos : greetingNanos;
     }
 
-    public void ponged(Backlog backlog, long nowNanos) {
+    public void ponged(boolean backlog, long nowNanos) {
         if (pingOpen) {
             lastBacklog = backlog;
             lastPingedAtNanos = pingedAtNanos;
@@ -193,44 +168,24 @@ public final class StreamLag {
         }
     }
 
-    /** @param onStream whether the node will answer the call on this stream, even if the client gives it up */
-    public void callWaits(long sinceNanos, boolean onStream, long nowNanos) {
+    public void callWaits(long sinceNanos, long nowNanos) {
         long quietSinceNanos = heardAtNanos - sinceNanos > 0 ? heardAtNanos : sinceNanos;
-        if (!greeted || nowNanos - quietSinceNanos < Attempts.PING_AFTER_NANOS) {
-            return;
-        }
-        if (offersPings) {
+        if (greeted && nowNanos - quietSinceNanos >= Attempts.PING_AFTER_NANOS) {
             pingIfAllowed(nowNanos);
-            return;
         }
-        if (!isSilent(nowNanos) || quietSinceNanos - silentSinceNanos < 0) {
-            silentSinceNanos = quietSinceNanos;
-        }
-        silent = true;
-        answerOwed |= onStream;
     }
 
     /** As {@link #nanos}, and pings a node that lags, so that it can recover although it gets no calls. */
     public long check(long nowNanos) {
         long lagNanos = nanos(nowNanos);
-        if (lagNanos > OwnerOrder.HARMLESS_LAG_NANOS && offersPings) {
+        if (lagNanos > OwnerOrder.HARMLESS_LAG_NANOS) {
             pingIfAllowed(nowNanos);
         }
         return lagNanos;
     }
 
     public long nanos(long nowNanos) {
-        if (pingOpen) {
-            return Math.max(lastLagNanos, lagOfPing(nowNanos));
-        }
-        if (isSilent(nowNanos) && nowNanos - silentSinceNanos >= patienceNanos) {
-            return Math.max(SILENT_LAG_NANOS, nowNanos - silentSinceNanos);
-        }
-        return lastLagNanos;
-    }
-
-    private boolean isSilent(long nowNanos) {
-        return silent && (answerOwed || nowNanos - silentSinceNanos < PATIENCES_UNTIL_NEXT_CHANCE * patienceNanos);
+        return pingOpen ? Math.max(lastLagNanos, lagOfPing(nowNanos)) : lastLagNanos;
     }
 
     private long lagOfPing(long nowNanos) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * replaces it whole.
  *
  * @param owners {@code rowWidth} positions in {@code members} per slot, rows one after the other
- * @param level says which features the cluster may use; 0 from a node of a release that does not report it
+ * @param level says which features the cluster may use
  */
 @SuppressWarnings("ArrayRecordComponent") // 64 Ki rows of boxed lists would be megabytes; rings are never compared
 public record Ring(

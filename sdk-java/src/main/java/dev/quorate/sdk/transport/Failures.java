@@ -24,7 +24,7 @@ final class Failures {
 
     /** The node has greeted, so it does offer the service. */
     private static final String UNKNOWN_CALL =
-            "the node does not know this call, because it runs an earlier release. Restart all nodes with the new release, then run 'kvctl cluster upgrade'";
+            "the node does not know this call; check that all proxies on the way pass it on";
 
     private Failures() {}
 

@@ -121,7 +121,7 @@ final class LoopStreams {
             giveUp(nowNanos);
             return;
         }
-        stream.lag.greeted(greeting.getPings(), nowNanos);
+        stream.lag.greeted(nowNanos);
         if (--ungreeted == 0) {
             pauseNanos = PAUSE_NANOS;
         }

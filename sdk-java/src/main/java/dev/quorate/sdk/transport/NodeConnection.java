@@ -240,8 +240,7 @@ public final class NodeConnection {
     }
 
     StreamLag newStreamLag(Runnable sendPing) {
-        return new StreamLag(
-                loop.awakeClock(), loop.downloads(), settings.patience().toNanos(), sendPing, loop.nanos());
+        return new StreamLag(loop.awakeClock(), loop.downloads(), sendPing, loop.nanos());
     }
 
     /** Called twice a second. */
@@ -377,7 +376,7 @@ public final class NodeConnection {
         old.finish();
         long nowNanos = loop.nanos();
         replacedAtNanos = nowNanos;
-        greeted.lag.greeted(message.getPings(), nowNanos);
+        greeted.lag.greeted(nowNanos);
         if (!sameProcess) {
             movedAtNanos = nowNanos;
             cost().connected(nowNanos);
@@ -484,7 +483,7 @@ public final class NodeConnection {
         lastReceivedNanos = loop.nanos();
         if (stream != null) {
             answeringAddress.answered(stream.remoteAddress());
-            stream.lag.greeted(message.getPings(), lastReceivedNanos);
+            stream.lag.greeted(lastReceivedNanos);
         }
         lastFailure = null;
         cost().connected(lastReceivedNanos);

@@ -78,13 +78,13 @@ public final class NodeLag {
     public void waits(Exchange exchange, long sinceNanos, long nowNanos) {
         PipelineStream first = connection.greetedStream();
         if (exchange.stream != null) {
-            exchange.stream.lag.callWaits(sinceNanos, true, nowNanos);
+            exchange.stream.lag.callWaits(sinceNanos, nowNanos);
         } else if (first != null) {
-            first.lag.callWaits(sinceNanos, false, nowNanos);
+            first.lag.callWaits(sinceNanos, nowNanos);
         }
     }
 
-    /** Whether the stream for this position offers pings, and has not answered lately. A stream that is still to be opened must greet anyway. */
+    /** Whether the stream for this position has not answered lately. A stream that is still to be opened must greet anyway. */
     public boolean isQuiet(long position, long nowNanos) {
         PipelineStream stream = streamFor(position);
         return stream != null && stream.lag.isQuiet(nowNanos, connection.wallMillis());

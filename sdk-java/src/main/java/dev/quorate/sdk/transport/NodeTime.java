@@ -13,7 +13,7 @@ public final class NodeTime {
         toldAtNanos = nowNanos;
     }
 
-    /** False until a node has told its time, which those up to release 1.1.0 never do. */
+    /** False until a node has told its time. */
     public boolean isKnown() {
         return timeMillis != 0;
     }

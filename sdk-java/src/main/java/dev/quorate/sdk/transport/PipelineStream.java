@@ -119,7 +119,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         return share;
     }
 
-    /** The time that the node would give a write now, as far as its last message tells; 0 if it is of a release without windows. */
+    /** The time that the node would give a write now, as far as its last message tells; 0 before its greeting. */
     long nodeMillis(long nowNanos) {
         return time.millis(nowNanos);
     }
@@ -263,11 +263,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         time.told(message.getTimeMillis(), message.getLeadMillis(), lastMessageNanos);
         connection.limit().advance(lastMessageNanos, lag.roundTripNanos());
         if (message.getPong()) {
-            StreamLag.Backlog backlog = !message.hasBacklog()
-                    ? StreamLag.Backlog.UNTOLD
-                    : message.getBacklog() ? StreamLag.Backlog.SOME : StreamLag.Backlog.NONE;
-            lag.ponged(backlog, lastMessageNanos);
-            if (backlog == StreamLag.Backlog.NONE) {
+            lag.ponged(message.getBacklog(), lastMessageNanos);
+            if (!message.getBacklog()) {
                 counted.release();
             }
         }

@@ -30,7 +30,6 @@ class AttemptWindowsTest {
     private QuorateClient client;
 
     AttemptWindowsTest() {
-        cluster.level = 7;
         cluster.type = BucketType.BUCKET_TYPE_LATEST;
         for (FakeNode node : cluster.nodes) {
             node.timeMillis = 1_000;
@@ -165,18 +164,15 @@ class AttemptWindowsTest {
         var write =
                 connect(missed("QUORUM_NOT_MET", 1_001), new Reaction.Silence()).putAsync("k", "v");
         await().until(() -> windows().size() == 2);
+        cluster.nodes.forEach(new ClientProbe(client)::awaitPong);
+        cluster.nodes.stream()
+                .filter(node -> node.operations.stream()
+                        .anyMatch(put -> put.getPut().getOptions().getWindow().getAfterMillis() > 0))
+                .forEach(FakeNode::withholdPongs);
 
         // The window opens after 500 ms, and lasts a second.
         cluster.time.assertHappensAfter(
                 Duration.ofMillis(1_500), () -> client.counters().retries() == 2);
         write.join();
-    }
-
-    @Test
-    void nodesThatTellNoTimeGetNoWindow() {
-        cluster.nodes.forEach(node -> node.timeMillis = 0);
-        connect().put("k", "v");
-
-        assertThat(windows()).containsExactly("0-0");
     }
 }

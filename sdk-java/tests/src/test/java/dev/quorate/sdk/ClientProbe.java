@@ -2,6 +2,7 @@ package dev.quorate.sdk;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.sdk.transport.ClientLoop;
 import dev.quorate.sdk.transport.ConnectionSettings;
 import dev.quorate.sdk.transport.NodeConnection;
 import io.grpc.ConnectivityState;
@@ -17,12 +18,15 @@ import java.util.function.Supplier;
  * program could see.
  */
 final class ClientProbe {
+
     private final Engine engine;
+    private final ClientLoop loop;
     private final LiveCalls live;
     private final Cluster cluster;
 
     ClientProbe(QuorateClient client) {
         engine = (Engine) field(client, "engine");
+        loop = (ClientLoop) field(engine, "loop");
         live = (LiveCalls) field(engine, "live");
         cluster = (Cluster) field(engine, "cluster");
     }
@@ -81,10 +85,17 @@ final class ClientProbe {
     }
 
     void awaitPong(String address) {
-        awaitNode(
-                address,
-                node -> node.isConnected()
-                        && !(Boolean) field(field(field(node.connection, "stream"), "lag"), "pingOpen"));
+        awaitNode(address, node -> node.isConnected() && !hasOpenPing(node));
+    }
+
+    /** Whether a ping to this address is open. False except on the client's loop. */
+    boolean awaitsPongOf(String address) {
+        Node node = loop.isCurrentThread() ? cluster.nodes().find(address) : null;
+        return node != null && node.isConnected() && hasOpenPing(node);
+    }
+
+    private static boolean hasOpenPing(Node node) {
+        return (Boolean) field(field(field(node.connection, "stream"), "lag"), "pingOpen");
     }
 
     void awaitShare(String address, int share) {

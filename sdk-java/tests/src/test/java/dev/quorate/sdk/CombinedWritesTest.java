@@ -50,7 +50,6 @@ class CombinedWritesTest implements Closeable {
     }
 
     private <A> A behindAPut(Supplier<A> writes) {
-        cluster.level = 7;
         client = cluster.client(cluster.builder().listener(new RequestListener() {
             @Override
             public void attemptFailed(Request request, QuorateException.Attempt attempt) {

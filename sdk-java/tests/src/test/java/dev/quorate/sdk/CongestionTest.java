@@ -15,9 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.NullSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The only node answers pings, but no call for the key "slow" until the test lets it. */
 class CongestionTest {
@@ -28,9 +25,7 @@ class CongestionTest {
     private ClientProbe probe;
     private Bucket<String> bucket;
 
-    private void connect(Boolean backlog) {
-        cluster.level = 11;
-        node.offersPings = true;
+    private void connect(boolean backlog) {
         node.backlog = backlog;
         node.reaction = request -> request.key().equals("slow") ? new Reaction.Delay(resumed) : new Reaction.Serve();
         client = cluster.client(cluster.builder());
@@ -60,11 +55,9 @@ class CongestionTest {
         assertThat(bucket.scan().iterator().hasNext()).isFalse();
     }
 
-    @ParameterizedTest
-    @NullSource
-    @ValueSource(booleans = true)
-    void theBacklogOfABusyNodeWaitsInTheClient(Boolean backlog) {
-        connect(backlog);
+    @Test
+    void theBacklogOfABusyNodeWaitsInTheClient() {
+        connect(true);
         var gets = slowGets(200, Duration.ofSeconds(30));
         awaitAllThatWasSent();
         assertThat(node.count("get")).isEqualTo(SendLimit.MIN_CALLS);

@@ -10,8 +10,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the remembered context alone supersedes, as where writes are not plain; {@link ContextCarryingLawTest} mixes them. */
 class ContextCarryingTest {
@@ -119,11 +117,8 @@ class ContextCarryingTest {
         assertThat(stored("k")).containsExactly("a2");
     }
 
-    /** Nodes of either kind: with a context for a key that was never written, or without. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void havingSeenNothingReplacesNothing(boolean contextsOfAbsentKeys) {
-        cluster.contextsOfAbsentKeys = contextsOfAbsentKeys;
+    @Test
+    void havingSeenNothingReplacesNothing() {
         Versioned<String> absent = ofAlice.get("k");
         ofBob.put("k", "b1");
         ofAlice.put("k", absent.with("a1"));

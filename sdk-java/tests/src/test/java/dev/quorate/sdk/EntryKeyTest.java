@@ -20,7 +20,6 @@ class EntryKeyTest {
     @BeforeEach
     void createABucketThatTheClientHasNotHeardOf() {
         cluster = new FakeCluster(1);
-        cluster.level = 8;
         client = cluster.client();
         client.bucket("default", Codec.utf8()).put("a/b", "v");
         cluster.buckets.put("rooms", 2);

@@ -104,7 +104,6 @@ class EventLoopsTest {
         try (FakeCluster two = new FakeCluster(2)) {
             two.west = List.of("n2");
             FakeNode near = withLoops(two.node("n1"));
-            near.offersPings = true;
             try (QuorateClient patient = two.builder()
                     .datacenter("east")
                     .attemptTimeout(Duration.ofSeconds(30))

@@ -3,7 +3,6 @@ package dev.quorate.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
@@ -16,13 +15,10 @@ import dev.quorate.sdk.QuorateException.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class ExpiryAndConditionsTest {
     private static final Duration HALF_AN_HOUR = Duration.ofMinutes(30);
@@ -40,8 +36,7 @@ class ExpiryAndConditionsTest {
         node = cluster.nodes.get(0);
     }
 
-    private void connect(int level) {
-        cluster.level = level;
+    private void connect() {
         client = cluster.client();
         bucket = client.bucket("default", Codec.utf8());
     }
@@ -64,7 +59,7 @@ class ExpiryAndConditionsTest {
 
     @Test
     void putsAndUpdatesSendTheExpiryAndDeletesDoNot() {
-        connect(3);
+        connect();
         bucket.put("k", "v", EXPIRING);
         assertThat(last().getPut().getOptions().getExpireAfter().getSeconds()).isEqualTo(1800);
         bucket.update("k", old -> old + "!", EXPIRING);
@@ -78,7 +73,7 @@ class ExpiryAndConditionsTest {
 
     @Test
     void aReadSendsItsTouchAndShowsTheExpiry() {
-        connect(3);
+        connect();
         bucket.put("k", "v");
         assertThat(bucket.get("k").siblings().get(0).expireTime()).isNull();
         assertThat(last().getGet().hasTouch()).isFalse();
@@ -91,16 +86,10 @@ class ExpiryAndConditionsTest {
     }
 
     @Test
-    void aPutSetsAnExactTimeOrNoneFromLevelEight() {
-        connect(7);
-        Instant end = Instant.ofEpochSecond(1_800_000_000, 250_000_000);
-        assertThat(failureOf(() -> bucket.put("k", "v", EXPIRING.withExpireTime(end))))
-                .hasMessageContaining("expireTime needs cluster level 8");
-        assertThat(node.operations).isEmpty();
-
-        cluster.level = 8;
+    void aPutSetsAnExactTimeOrNone() {
         cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
-        cluster.changeRing();
+        connect();
+        Instant end = Instant.ofEpochSecond(1_800_000_000, 250_000_000);
         bucket.put("k", "v", EXPIRING.withExpireTime(end));
         bucket.update("k", old -> old + "!", WriteOptions.DEFAULT.withExpireTime(end));
         var exact = last().getPut().getOptions();
@@ -136,7 +125,7 @@ class ExpiryAndConditionsTest {
 
     @Test
     void callsThatRequireALinearizableBucketAreNotSentToAnother() {
-        connect(8);
+        connect();
         Bucket<String> atomic = bucket.requiringLinearizable();
         List<Runnable> calls = List.of(
                 () -> atomic.get("k"),
@@ -190,79 +179,10 @@ class ExpiryAndConditionsTest {
         assertThat(ReadOptions.DEFAULT.withTouch(HALF_AN_HOUR).withR(1).touch()).isEqualTo(HALF_AN_HOUR);
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, a node runs an earlier release", "2, the cluster has level 2"})
-    void belowLevelThreeNothingIsSentThatNodesWouldIgnore(int level, String cause) {
-        connect(level);
-        Versioned<String> seen = bucket.put("k", "v");
-        for (Runnable call : List.<Runnable>of(
-                () -> bucket.put("k", "w", EXPIRING),
-                () -> bucket.putIfAbsent("new", "w", EXPIRING),
-                () -> bucket.putIfCurrent("k", seen.with("w")),
-                () -> bucket.delete("k", seen, IF_CURRENT),
-                () -> bucket.get("k", ReadOptions.DEFAULT.withTouch(HALF_AN_HOUR)),
-                () -> bucket.scan().forEach(entry -> {}))) {
-            int asked = node.topologiesAsked.get();
-            QuorateException refusal = failureOf(call);
-            assertThat(refusal.reason()).isEqualTo(Reason.NOT_BUILT);
-            assertThat(refusal.outcomeUnknown()).isFalse();
-            assertThat(refusal).hasMessageContainingAll(cause, "nothing was written", "kvctl cluster upgrade");
-            assertThat(node.topologiesAsked).hasValue(asked + 1);
-        }
-        assertThat(node.operations).hasSize(1);
-        assertThat(node.scans).isEmpty();
-    }
-
     @Test
-    void anUpgradeThatTheClientHasNotHeardOfIsFoundByTheFirstCallsThatNeedIt() {
-        connect(2);
-        bucket.put("k", "v");
-        cluster.level = 3;
-        cluster.epoch++;
-
-        CompletableFuture.allOf(
-                        bucket.putAsync(new byte[] {1}, "v", EXPIRING), bucket.putAsync(new byte[] {2}, "v", EXPIRING))
-                .join();
-
-        assertThat(node.count("put")).isEqualTo(3);
-    }
-
-    @Test
-    void aTopologyThatWasOnItsWayHidesNoUpgrade() {
-        connect(2);
-        bucket.put("k", "v");
-        int asked = node.topologiesAsked.get();
-        node.tellsTopologyAfter = new CompletableFuture<>();
-        var early = bucket.putAsync(new byte[] {1}, "v", EXPIRING);
-        await().until(() -> node.topologiesAsked.get() > asked);
-        cluster.level = 3;
-        cluster.epoch++;
-
-        var late = bucket.putAsync(new byte[] {2}, "v", EXPIRING);
-        node.tellsTopologyAfter.complete(null);
-
-        late.join();
-        assertThat(early).isDone();
-        assertThat(last().getPut().getKey().toByteArray()).containsExactly(2);
-    }
-
-    @Test
-    void aNodeThatCannotSendTheTopologyIsNotTakenForOneOfALowLevel() {
-        connect(2);
-        bucket.put("k", "v");
-        node.starting = true;
-
-        QuorateException failure = failureOf(() -> bucket.put("k", "w", EXPIRING));
-
-        assertThat(failure.reason()).isEqualTo(Reason.NODE_STARTING);
-        assertThat(failure.retryable()).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"3, true", "2, false"})
-    void putIfAbsentCreatesAKeyOnceAndSaysWhetherItIsAlone(int level, boolean alone) {
-        connect(level);
-        assertThat(bucket.putIfAbsent("k", "first").report().alone()).isEqualTo(alone);
+    void putIfAbsentCreatesAKeyOnceAndSaysThatItIsAlone() {
+        connect();
+        assertThat(bucket.putIfAbsent("k", "first").report().alone()).isTrue();
         assertThat(failureOf(() -> bucket.putIfAbsent("k", "second")).reason()).isEqualTo(Reason.PRECONDITION_FAILED);
         bucket.put("k", "third");
         assertThat(node.store.values("k")).containsExactly("third");
@@ -270,7 +190,7 @@ class ExpiryAndConditionsTest {
 
     @Test
     void aContestedPutIfAbsentDeletesItsOwnValueAndNoOther() {
-        connect(3);
+        connect();
         node.rival = "theirs";
 
         QuorateException conflict = failureOf(() -> bucket.putIfAbsent("k", "mine", EXPIRING.withReturnSiblings(true)));
@@ -284,7 +204,7 @@ class ExpiryAndConditionsTest {
 
     @Test
     void aValueThatCannotBeWithdrawnIsReported() {
-        connect(3);
+        connect();
         node.rival = "theirs";
         node.reaction = request -> request.kind().equals("delete")
                 ? FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "STORAGE_FULL")
@@ -299,7 +219,7 @@ class ExpiryAndConditionsTest {
 
     @Test
     void otherContestedWritesKeepTheirValues() {
-        connect(3);
+        connect();
         Versioned<String> seen = bucket.put("current", "old");
         node.rival = "theirs";
 
@@ -318,7 +238,7 @@ class ExpiryAndConditionsTest {
 
     @Test
     void ifCurrentRefusesAWriterThatHasMissedAValue() {
-        connect(3);
+        connect();
         bucket.put("k", "one");
         Versioned<String> stale = bucket.get("k");
         assertThat(bucket.putIfCurrent("k", stale.with("two")).report().alone()).isTrue();
@@ -338,7 +258,7 @@ class ExpiryAndConditionsTest {
 
     @Test
     void anUpdateWithIfCurrentReadsAgainInsteadOfLeavingASibling() {
-        connect(3);
+        connect();
         bucket.update("k", old -> "a", IF_CURRENT);
         AtomicBoolean first = new AtomicBoolean(true);
 

@@ -344,14 +344,17 @@ class FailureHandlingTest {
                         cluster.builder().attemptTimeout(Duration.ofMillis(50)).build()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k", "v");
-            cluster.nodes.forEach(new ClientProbe(client)::awaitGreeting);
+            cluster.nodes.forEach(new ClientProbe(client)::awaitPong);
             FakeNode silent = cluster.owner("k");
+            cluster.time.advance(Duration.ofMillis(100)); // the pause between two pings
+            silent.withholdPongs();
             silent.reaction = request -> new FakeNode.Reaction.Silence();
             CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
             await().until(() -> silent.count("get") == 1);
 
+            // The ping leaves after 10 ms, and is late in the first sweep after 20 more.
             cluster.time.assertHappensAfter(
-                    Duration.ofMillis(50), () -> client.counters().retries() == 1);
+                    Duration.ofMillis(35), () -> client.counters().retries() == 1);
 
             assertThat(read.join().value()).isEqualTo("v");
             for (int i = 0; i < 20; i++) {
@@ -590,7 +593,7 @@ class FailureHandlingTest {
 
     /** It waits for a connection inside the transport, so giving it up closes it there and then: once, not as a failure of its own. */
     @Test
-    void aCallGivenUpBeforeItFoundAConnectionGoesElsewhereOnce() throws Exception {
+    void aCallThatFindsNoConnectionIsHedgedOnce() throws Exception {
         try (FakeCluster cluster = new FakeCluster(2)) {
             cluster.rowWidth = 1;
             FakeNode owner = cluster.owner("k");
@@ -612,13 +615,16 @@ class FailureHandlingTest {
                 failedAttempts.clear();
                 long retries = client.counters().retries();
                 try (ServerSocket mute = owner.sayGoodbye()) {
-                    new ClientProbe(client).awaitGoodbye(owner);
+                    ClientProbe probe = new ClientProbe(client);
+                    probe.awaitGoodbye(owner);
+                    cluster.awaitingPongs(client);
                     CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
-                    cluster.time.assertHappensAfter(Duration.ofMillis(300), () -> !failedAttempts.isEmpty());
+                    cluster.time.assertHappensAfter(
+                            Duration.ofMillis(300), () -> client.counters().retries() > retries);
                     assertThat(read.join().value()).isEqualTo("v");
                     assertThat(mute.isBound()).isTrue();
                 }
-                assertThat(failedAttempts).hasSize(1);
+                assertThat(failedAttempts).isEmpty();
                 assertThat(client.counters().retries() - retries).isEqualTo(1);
             }
         }

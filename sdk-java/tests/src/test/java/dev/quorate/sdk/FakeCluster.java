@@ -42,10 +42,8 @@ final class FakeCluster implements AutoCloseable {
     private final List<FakeNode> former = new CopyOnWriteArrayList<>();
 
     volatile boolean replicates = true;
-    /** Whether a write with a carried context is plain. It is not in buckets with another policy than the default, nor on older nodes. */
+    /** Whether a write with a carried context is plain. It is not in buckets with another policy than the default. */
     volatile boolean plainWrites = true;
-    /** Whether a read of a key that was never written is answered with a context, as older nodes do not. */
-    volatile boolean contextsOfAbsentKeys = true;
 
     /** Addresses of members that nobody can reach, each the first owner of some keys. */
     final List<String> strangeMembers = new CopyOnWriteArrayList<>();
@@ -63,7 +61,7 @@ final class FakeCluster implements AutoCloseable {
     volatile long epoch = 1;
 
     /** 0 for nodes of a release that does not report it. */
-    volatile int level = 3;
+    volatile int level = 11;
 
     /** The ids of the buckets besides {@code default}. */
     final Map<String, Integer> buckets = new ConcurrentHashMap<>();
@@ -133,12 +131,20 @@ final class FakeCluster implements AutoCloseable {
 
     /** Unlike {@code builder.build()}, this lets a {@link PauseSkipper} move the clock. */
     QuorateClient client(QuorateClient.Builder builder) {
-        QuorateClient client = builder.build();
+        QuorateClient client = awaitingPongs(builder.build());
         var unused = pauseSkippers.scheduleWithFixedDelay(
                 new PauseSkipper(client, time, deadAddresses)::look,
                 BETWEEN_LOOKS_MILLIS,
                 BETWEEN_LOOKS_MILLIS,
                 TimeUnit.MILLISECONDS);
+        return client;
+    }
+
+    /** The clock does not move while a pong is on its way to this client, so that only a node which withholds its pongs is late. */
+    QuorateClient awaitingPongs(QuorateClient client) {
+        ClientProbe probe = new ClientProbe(client);
+        time.standStillWhile(
+                () -> nodes.stream().anyMatch(node -> node.answersPings() && probe.awaitsPongOf(node.address())));
         return client;
     }
 

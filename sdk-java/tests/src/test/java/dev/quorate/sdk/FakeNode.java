@@ -121,29 +121,27 @@ final class FakeNode {
     /** Another id, as when a proxy passes a new stream to another node; null for its own. */
     volatile String greetsAsNode;
 
-    /** False as in release 1.0.0. */
+    /** False as behind a proxy that does not pass them on. */
     volatile boolean knowsQueries = true;
 
     volatile boolean greets = true;
     volatile CompletableFuture<?> greetsAfter = CompletableFuture.completedFuture(null);
 
-    /** False as in release 1.0.0, so that a pong on its way makes no node late when a test moves the clock. */
-    volatile boolean offersPings;
-
+    private final AtomicInteger reacting = new AtomicInteger();
     final AtomicInteger pings = new AtomicInteger();
     /** Of each stream, its metadata {@code quorate-routing}. */
     final Collection<String> routings = new ConcurrentLinkedQueue<>();
 
-    /** What its pongs say; null as in release 1.3.0. */
-    volatile Boolean backlog;
+    /** What its pongs say. */
+    volatile boolean backlog;
 
     private volatile boolean withholdsPongs;
     /** The loop that withholds them; negative for all. */
     volatile int frozenLoop = -1;
-    /** Null as in release 1.0.0. */
+    /** Null stands for 100. */
     private volatile Integer share;
 
-    /** What its messages say; 0 as in release 1.1.0. */
+    /** What its messages say. */
     volatile long timeMillis;
 
     volatile long leadMillis;
@@ -300,6 +298,20 @@ final class FakeNode {
         tellEpoch();
     }
 
+    private Reaction reactionTo(Received request) {
+        reacting.incrementAndGet();
+        try {
+            return reaction.apply(request);
+        } finally {
+            reacting.decrementAndGet();
+        }
+    }
+
+    /** A stream reads no ping during a reaction, which may itself wait for the clock. */
+    boolean answersPings() {
+        return reacting.get() == 0 && !withholdsPongs && frozen.isEmpty() && !streams.isEmpty();
+    }
+
     void withholdPongs() {
         withholdsPongs = true;
     }
@@ -310,8 +322,7 @@ final class FakeNode {
     }
 
     private PipelineResponse pong() {
-        PipelineResponse.Builder pong = message().setPong(true);
-        return (backlog == null ? pong : pong.setBacklog(backlog)).build();
+        return message().setPong(true).setBacklog(backlog).build();
     }
 
     private PipelineResponse.Builder message() {
@@ -431,10 +442,9 @@ final class FakeNode {
                     .build();
         }
         ByteString context = read.context();
-        boolean olderAnswer = context.equals(FakeStore.HAS_SEEN_NOTHING) && !cluster.contextsOfAbsentKeys;
         return GetResponse.newBuilder()
                 .addAllSiblings(siblings)
-                .setContext(olderAnswer ? ByteString.EMPTY : context)
+                .setContext(context)
                 .setReport(report())
                 .build();
     }
@@ -518,7 +528,7 @@ final class FakeNode {
         };
         received.add(request);
         operations.add(operation);
-        Reaction chosen = reaction.apply(request);
+        Reaction chosen = reactionTo(request);
         lastReaction = chosen;
         PipelineResponse.Outcome.Builder outcome =
                 PipelineResponse.Outcome.newBuilder().setId(operation.getId());
@@ -591,7 +601,7 @@ final class FakeNode {
                     "rival." + sequence.incrementAndGet());
             cluster.replicate(this, key);
         }
-        report.setContested(cluster.level >= 3 && rival != null).setAlone(cluster.level >= 3 && rival == null);
+        report.setContested(rival != null).setAlone(rival == null);
     }
 
     /** Filters after it has cut the page, so that pages may be empty. A token is the last hash of its page. */
@@ -663,7 +673,7 @@ final class FakeNode {
                                         .setBoot(boot)
                                         .setLoops(loops)
                                         .setLoop(loop)
-                                        .setPings(offersPings)
+                                        .setPings(true)
                                         .setClusterId(greetsAsCluster)
                                         .setEpoch(cluster.epoch))
                                 .build()));
@@ -674,7 +684,8 @@ final class FakeNode {
                 @Override
                 public void onNext(PipelineRequest batch) {
                     if (batch.getOperationsCount() == 0) {
-                        if (!withholdsPongs || (frozenLoop >= 0 && frozenLoop != loop)) {
+                        if (!frozen.contains(responses)
+                                && (!withholdsPongs || (frozenLoop >= 0 && frozenLoop != loop))) {
                             send(responses, pong());
                         }
                         pings.incrementAndGet();

@@ -209,8 +209,9 @@ class GatewaysTest {
         Bucket<String> bucket = connect();
         bucket.put("k", "v");
         cluster.nodes.forEach(FakeNode::freezeStreams);
-        var unused = bucket.getAsync(Bucket.utf8("k"), ReadOptions.DEFAULT.withTimeout(Duration.ofSeconds(2)));
-        time.advance(Duration.ofSeconds(7));
+        // It ends before it causes a ping, which would show the silence sooner.
+        var unused = bucket.getAsync(Bucket.utf8("k"), ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(5)));
+        time.advance(Duration.ofSeconds(5));
         assertThat(bucket.scan().stream()).hasSize(1);
 
         // The first upkeep that is more than five seconds after the deadline.
@@ -318,7 +319,6 @@ class GatewaysTest {
     @EnumSource
     void aReadAtALateNodeIsHedgedOnTheNewConnection(Transport transport) {
         builder.transport(transport).attemptTimeout(Duration.ofSeconds(30));
-        first.offersPings = true;
         Bucket<String> bucket = connect();
         bucket.put("k", "v");
         first.withholdPongs();

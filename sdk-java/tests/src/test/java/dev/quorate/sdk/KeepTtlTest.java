@@ -19,8 +19,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class KeepTtlTest implements Closeable {
     private final FakeCluster cluster = new FakeCluster(1);
@@ -63,14 +61,13 @@ class KeepTtlTest implements Closeable {
             write.run();
             assertThat(node.count("get")).isEqualTo(reads + 1);
             assertThat(lastPut().getKeptExpiry().getExpireTime()).isEqualTo(node.expireTime);
-            assertThat(lastPut().getExpireAfter().getSeconds()).isBetween(3000L, 3600L);
+            assertThat(lastPut().hasExpireAfter()).isFalse();
         }
         assertThat(lastPut().getCarried()).as("the put stays plain").isTrue();
     }
 
     @Test
     void anUpdateOfALinearizableKeyKeepsItsExpiryUnasked() {
-        cluster.level = 8;
         cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
         node.expireTime = Timestamp.newBuilder()
                 .setSeconds(Instant.now().getEpochSecond() + 3600)
@@ -129,18 +126,13 @@ class KeepTtlTest implements Closeable {
         assertThat(node.count("put")).isEqualTo(2);
     }
 
-    @ParameterizedTest
-    @CsvSource({"1010, 10", "900, 1", "4000000000, 315360000"})
-    void theLatestExpiryCountsAndTheTimeLeftIsRoundedUpWithinItsBounds(long latest, long secondsLeft) {
+    @Test
+    void theLatestExpiryCounts() {
         var options = dev.quorate.proto.kv.v1.WriteOptions.newBuilder();
         var deletion = dev.quorate.proto.kv.v1.Sibling.getDefaultInstance();
-        KeptExpiries.keep(
-                List.of(expiringAt(5), expiringAt(latest), deletion, expiringAt(7)),
-                Instant.ofEpochMilli(1_000_500),
-                options);
+        KeptExpiries.keep(List.of(expiringAt(5), expiringAt(900), deletion, expiringAt(7)), options);
 
-        assertThat(options.getKeptExpiry().getExpireTime().getSeconds()).isEqualTo(latest);
-        assertThat(options.getExpireAfter().getSeconds()).isEqualTo(secondsLeft);
+        assertThat(options.getKeptExpiry().getExpireTime().getSeconds()).isEqualTo(900);
     }
 
     private static dev.quorate.proto.kv.v1.Sibling expiringAt(long seconds) {

@@ -65,9 +65,7 @@ class LateNodeTest implements Closeable {
     private Bucket<String> bucket;
 
     LateNodeTest() {
-        cluster.level = 11;
         cluster.west = List.of(fit.id);
-        sick.offersPings = true;
         sick.withholdPongs();
         sick.reaction = request -> new Reaction.Delay(resumed);
         fit.greetsAfter = new CompletableFuture<>();
@@ -147,8 +145,12 @@ class LateNodeTest implements Closeable {
 
     @Test
     void aReadIsHedgedWhenItsNodeAnswersPingsButAsksForNoKeys() {
-        sick.offersPings = false;
-        CompletableFuture<Versioned<String>> read = sentToSickNode(1, () -> bucket.getAsync("k"));
+        sick.resumePongs();
+        connect();
+        CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
+        await().until(() -> sick.count("get") == 1);
+        greet(fit);
+        time.advance(UNTIL_LATE);
 
         sick.announceShare(0);
         probe.awaitShare(sick.address(), 0);
@@ -240,7 +242,6 @@ class LateNodeTest implements Closeable {
         cluster.west = List.of(fit.id, third.id);
         builder.attemptTimeout(Duration.ofSeconds(1));
         sick.reaction = request -> refusalOnResuming(firstFailsEarly ? "QUORUM_NOT_MET" : "PRECONDITION_FAILED");
-        fit.offersPings = true;
         fit.reaction = request -> new Reaction.Silence();
         if (!succeeds) {
             third.reaction = request -> FakeNode.refuse(Code.FAILED_PRECONDITION, "PRECONDITION_FAILED");

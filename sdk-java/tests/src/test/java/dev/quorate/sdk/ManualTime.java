@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +17,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import org.awaitility.core.ConditionFactory;
@@ -28,12 +30,15 @@ final class ManualTime implements ClientTime {
     private static final Duration UPKEEP = Duration.ofNanos(Cluster.UPKEEP_NANOS);
     private static final long BETWEEN_LOOKS_NANOS = MILLISECONDS.toNanos(10);
 
+    private static final Executor BETWEEN_POLLS = CompletableFuture.delayedExecutor(200, MICROSECONDS, Runnable::run);
+
     /** @param loop null if any thread may run it */
     private record Timer(long dueNanos, long number, ClientLoop loop, Runnable task) {}
 
     private final Queue<Timer> timers =
             new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::number));
     private final Collection<Long> limitsOfWaits = new ConcurrentLinkedQueue<>();
+    private final Collection<BooleanSupplier> holds = new ConcurrentLinkedQueue<>();
     private long timersSet;
 
     /** Pauses have exactly their length, unless a test sets this. */
@@ -43,6 +48,11 @@ final class ManualTime implements ClientTime {
 
     /** Not 0, which the client takes for never. */
     private volatile long nowNanos = Duration.ofDays(1).toNanos();
+
+    /** The condition is asked on a client's loop before each timer, and must become false by itself. */
+    void standStillWhile(BooleanSupplier condition) {
+        holds.add(condition);
+    }
 
     /** Returns when the loops have run the tasks that they had, and then each timer at its time. */
     void advance(Duration duration) {
@@ -135,6 +145,12 @@ final class ManualTime implements ClientTime {
         } else {
             onLoopUnlessClosed(next.loop, () -> {
                 try {
+                    if (holds.stream().anyMatch(BooleanSupplier::getAsBoolean)) {
+                        // By way of another thread, so that the loop reads its sockets meanwhile.
+                        BETWEEN_POLLS.execute(
+                                () -> onLoopUnlessClosed(next.loop, () -> runTimers(stop, limitNanos, ended)));
+                        return;
+                    }
                     runNextTimer(limitNanos);
                     onLoopUnlessClosed(next.loop, () -> runTimers(stop, limitNanos, ended));
                 } catch (RuntimeException | Error thrown) {

@@ -22,7 +22,6 @@ class PartitionTest {
     @BeforeEach
     void start() {
         cluster = new FakeCluster(1);
-        cluster.level = 8;
         cluster.buckets.put("messages", 2);
         cluster.grouped.add("messages");
         client = cluster.client();

@@ -41,7 +41,6 @@ class QueryTest {
     @BeforeEach
     void start() {
         cluster = new FakeCluster(3);
-        cluster.level = 8;
         cluster.buckets.put("messages", 2);
         cluster.grouped.add("messages");
         client = cluster.client();
@@ -231,7 +230,6 @@ class QueryTest {
 
     @Test
     void isHedgedAtAnotherOwnerAsSoonAsItsNodeIsLate() {
-        cluster.nodes.forEach(node -> node.offersPings = true);
         AtomicInteger pages = new AtomicInteger();
         try (QuorateClient patient =
                 cluster.builder().attemptTimeout(Duration.ofSeconds(30)).build()) {
@@ -311,19 +309,13 @@ class QueryTest {
     }
 
     @Test
-    void anEarlierReleaseIsNamedAsTheCause() {
+    void aCallThatIsUnknownOnTheWayIsNotRepeated() {
         cluster.nodes.forEach(node -> node.knowsQueries = false);
         assertThatThrownBy(() -> keys(bucket.query("chat/")))
                 .isInstanceOfSatisfying(
                         QuorateException.class,
                         failure -> assertThat(failure.reason()).isEqualTo(Reason.NOT_BUILT))
                 .hasMessageContaining("does not know this call");
-
-        cluster.level = 7;
-        try (QuorateClient other = cluster.client()) {
-            assertThatThrownBy(() -> keys(other.bucket("messages").query("chat/")))
-                    .hasMessageContaining("query needs cluster level 8, and the cluster has level 7");
-        }
     }
 
     @Test

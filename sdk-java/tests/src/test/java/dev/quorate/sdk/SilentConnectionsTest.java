@@ -35,10 +35,7 @@ class SilentConnectionsTest {
     private ClientProbe probe;
     private Bucket<String> bucket;
 
-    SilentConnectionsTest() throws IOException {
-        cluster.level = 7;
-        node.offersPings = true;
-    }
+    SilentConnectionsTest() throws IOException {}
 
     @AfterEach
     void close() throws IOException {
@@ -116,16 +113,15 @@ class SilentConnectionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SIBLINGS, true, 1000", "SIBLINGS, false, 5000", "LATEST, true, 5000"})
-    void otherWritesLeaveAtOnce(String type, boolean offersPings, long idleMillis) {
+    @CsvSource({"SIBLINGS, 1000", "LATEST, 5000"})
+    void otherWritesLeaveAtOnce(String type, long idleMillis) {
         cluster.type = BucketType.valueOf("BUCKET_TYPE_" + type);
-        node.offersPings = offersPings;
         connect();
         time.advance(Duration.ofMillis(idleMillis));
 
         bucket.put("k", "v");
 
-        assertThat(node.pings).hasValue(offersPings ? 1 : 0);
+        assertThat(node.pings).hasValue(1);
     }
 
     @Test
@@ -165,7 +161,7 @@ class SilentConnectionsTest {
     @ValueSource(strings = {"SIBLINGS", "COUNTER", "LINEARIZABLE"})
     void aHeldWriteMovesToAnOwnerThatAnswers(String type) {
         cluster.type = BucketType.valueOf("BUCKET_TYPE_" + type);
-        cluster.add("n2").offersPings = true;
+        cluster.add("n2");
         cluster.rowWidth = 2;
         FakeNode frozen = cluster.owner("k");
         FakeNode other = cluster.nodes.get(1 - cluster.nodes.indexOf(frozen));
@@ -217,7 +213,6 @@ class SilentConnectionsTest {
     void aLoneWriteDoesNotTryOneForgottenConnectionAfterTheOther() throws IOException {
         for (int number = 2; number <= 5; number++) {
             FakeNode added = cluster.add("n" + number);
-            added.offersPings = true;
             nats.add(new TcpBalancer(List.of(added)));
             added.advertised = nats.get(number - 1).address();
         }

@@ -148,14 +148,12 @@ class UpdateThroughFailuresTest {
         }
     }
 
-    /** Whether never written or deleted, and whatever context nodes give for an absent key. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void twoFirstUpdatesAtOneNodeLeaveOneValue(boolean contextsOfAbsentKeys) throws Exception {
+    /** Whether never written or deleted. */
+    @Test
+    void twoFirstUpdatesAtOneNodeLeaveOneValue() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
                 QuorateClient alice = cluster.client();
                 QuorateClient bob = cluster.client()) {
-            cluster.contextsOfAbsentKeys = contextsOfAbsentKeys;
             Bucket<String> ofAlice = alice.bucket("default", Codec.utf8());
             Bucket<String> ofBob = bob.bucket("default", Codec.utf8());
             ofBob.put("deleted", "v");

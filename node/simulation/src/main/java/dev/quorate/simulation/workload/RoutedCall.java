@@ -331,7 +331,7 @@ final class RoutedCall implements Driver<NodeWatch> {
 
     @Override
     public void waits(Attempt<NodeWatch> attempt, long nowNanos) {
-        attempt.node().stream.lag.callWaits(attempt.startNanos(), true, nowNanos);
+        attempt.node().stream.lag.callWaits(attempt.startNanos(), nowNanos);
     }
 
     /** If the attempt has left, the node still carries it out, and its reply is ignored. */

@@ -1,6 +1,5 @@
 package dev.quorate.simulation.workload;
 
-import dev.quorate.sdk.attempts.Attempts;
 import dev.quorate.sdk.attempts.AwakeClock;
 import dev.quorate.sdk.attempts.SendLimit;
 import dev.quorate.sdk.attempts.StreamLag;
@@ -57,7 +56,7 @@ final class RoutedStream {
         this.node = node;
         this.heard = heard;
         long openedAtNanos = now() - client.line.speed.roundTripNanos();
-        this.lag = new StreamLag(new AwakeClock(), client.downloads, Attempts.SILENT_NANOS, this::ping, openedAtNanos);
+        this.lag = new StreamLag(new AwakeClock(), client.downloads, this::ping, openedAtNanos);
     }
 
     private long now() {
@@ -65,7 +64,7 @@ final class RoutedStream {
     }
 
     void greet() {
-        lag.greeted(true, now());
+        lag.greeted(now());
     }
 
     boolean isBackedUp() {
@@ -185,7 +184,7 @@ final class RoutedStream {
     private void pingEnded(boolean ponged) {
         boolean clear = ponged && !client.isOverloaded(node);
         limit.advance(now(), lag.roundTripNanos());
-        lag.ponged(clear ? StreamLag.Backlog.NONE : StreamLag.Backlog.SOME, now());
+        lag.ponged(!clear, now());
         if (clear) {
             counted.release();
         }

@@ -10,27 +10,27 @@ class StreamLagTest {
     private final AwakeClock clock = new AwakeClock();
     private int pings;
     private final Downloads downloads = new Downloads();
-    private final StreamLag lag = new StreamLag(clock, downloads, 500 * MS, () -> pings++, 0);
+    private final StreamLag lag = new StreamLag(clock, downloads, () -> pings++, 0);
 
     /** The node is 80 ms away. */
     private void connect() {
-        lag.greeted(true, 0);
+        lag.greeted(0);
         pong(80);
     }
 
     private void pong(long atMillis) {
         lag.heard(atMillis * MS);
-        lag.ponged(StreamLag.Backlog.NONE, atMillis * MS);
+        lag.ponged(false, atMillis * MS);
     }
 
     private void waits(long sinceMillis, long nowMillis) {
-        lag.callWaits(sinceMillis * MS, true, nowMillis * MS);
+        lag.callWaits(sinceMillis * MS, nowMillis * MS);
     }
 
     @Test
     void anOldPongTellsTheLagUnlessAnyConnectionBringsLargeAnswers() {
         connect();
-        StreamLag other = new StreamLag(clock, downloads, 500 * MS, () -> {}, 0);
+        StreamLag other = new StreamLag(clock, downloads, () -> {}, 0);
         for (int message = 0; message < 3; message++) {
             other.heardPart(5_000, 900 * MS);
             other.heard(900 * MS);
@@ -57,7 +57,7 @@ class StreamLagTest {
 
     @Test
     void theTimeOfTheGreetingStandsInForTheDistanceUntilTheFirstPong() {
-        lag.greeted(true, 80 * MS);
+        lag.greeted(80 * MS);
         assertThat(lag.check(160 * MS)).isZero();
         assertThat(lag.check(190 * MS)).isEqualTo(30 * MS);
     }
@@ -85,7 +85,7 @@ class StreamLagTest {
 
     @Test
     void aNodeThatLagsIsPingedEveryTenthOfASecondUntilItRecovers() {
-        lag.greeted(true, 0);
+        lag.greeted(0);
         pong(1);
         waits(1000, 1010);
         pong(1061);
@@ -112,7 +112,7 @@ class StreamLagTest {
     void onlyARecentPongWithoutLagOrBacklogIsPrompt() {
         connect();
         assertThat(lag.isPromptAt(1000 * MS, 1000 * MS)).isFalse();
-        lag.ponged(StreamLag.Backlog.SOME, 1080 * MS);
+        lag.ponged(true, 1080 * MS);
         assertThat(lag.isPromptAt(1000 * MS, 1100 * MS)).isFalse();
         pong(1210);
         assertThat(lag.isPromptAt(1000 * MS, 1210 * MS)).isFalse();
@@ -141,29 +141,5 @@ class StreamLagTest {
         lag.end();
         waits(1000, 1010);
         assertThat(pings).isEqualTo(1);
-    }
-
-    @Test
-    void aNodeWithoutPingsLagsFromHalfASecondOfSilenceUntilAnythingComes() {
-        lag.greeted(false, 0);
-        waits(1000, 1010);
-        waits(1400, 1410);
-        assertThat(lag.check(1499 * MS)).isZero();
-        assertThat(lag.check(1500 * MS)).isEqualTo(500 * MS);
-        assertThat(lag.check(61_000 * MS)).isEqualTo(60_000 * MS);
-        lag.heard(61_000 * MS);
-        assertThat(lag.check(62_000 * MS)).isZero();
-        assertThat(pings).isZero();
-    }
-
-    @Test
-    void aNodeWithoutPingsThatOwesNoAnswerGetsAnotherChance() {
-        lag.greeted(false, 0);
-        lag.callWaits(1000 * MS, false, 1010 * MS);
-        assertThat(lag.check(5999 * MS)).isPositive();
-        assertThat(lag.check(6000 * MS)).isZero();
-        lag.callWaits(7000 * MS, false, 7010 * MS);
-        assertThat(lag.check(7499 * MS)).isZero();
-        assertThat(lag.check(7500 * MS)).isPositive();
     }
 }
