@@ -11,6 +11,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Mode;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * this reason for the next write, or a connection that breaks just before its answer. Thread-safe.
  *
  * <p>Real shares rise for 30 s after a start, and on a busy machine any node is late at times. So that counts are exact, the relay announces shares of its
- * own and offers no pings, until a situation lets those of the nodes {@link #pass}. Each {@link RelayStream} also hides the silences and refusals of a
+ * own and answers pings itself, until a situation lets those of the nodes {@link #pass}. Each {@link RelayStream} also hides the silences and refusals of a
  * starved node, and {@link SlowAttempts} are not counted.
  */
 final class Relay implements AutoCloseable {
@@ -122,13 +123,9 @@ final class Relay implements AutoCloseable {
         return ports.computeIfAbsent(node, address -> new RelayPort(address, this));
     }
 
-    /** Streams that are opened from now on have the node's own {@code pings} or {@code shares}, if these fields are present. */
+    /** Streams that are opened from now on have the node's own shares and pongs, if the field {@code shares} is present. */
     synchronized void pass(JsonObject what) {
         passing = what;
-    }
-
-    synchronized boolean passesPings() {
-        return passing.has("pings");
     }
 
     synchronized boolean passesShares() {
@@ -179,7 +176,7 @@ final class Relay implements AutoCloseable {
         beforeLoss.run();
     }
 
-    /** Topologies have this level from now on. */
+    /** Topologies have this level from now on. Below the oldest one they are an epoch behind, since an upgrade changes the ring. */
     synchronized void pretendLevel(int pretended) {
         level = pretended;
     }
@@ -206,7 +203,8 @@ final class Relay implements AutoCloseable {
 
     /** The epoch that clients learn in place of this one. */
     synchronized long shownEpoch(long epoch) {
-        return unlisted.isEmpty() ? epoch : epoch - 1;
+        boolean behind = !unlisted.isEmpty() || (level != null && level < Feature.OLDEST_LEVEL);
+        return behind ? epoch - 1 : epoch;
     }
 
     synchronized void stepBegins() {
@@ -295,7 +293,8 @@ final class Relay implements AutoCloseable {
         pings++;
     }
 
-    synchronized void answered(String node, PipelineResponse.Outcome outcome) {
+    synchronized void answered(String node, Operation operation, PipelineResponse.Outcome outcome) {
+        slow.answered(targetOf(operation));
         if (outcome.hasGet()) {
             expiries.read(outcome.getGet());
         }

@@ -36,7 +36,6 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
 
     private final Relay relay;
     private final RelayPort port;
-    private final boolean passesPings;
     private final boolean passesShares;
     private final Map<Long, Open> open = new HashMap<>();
     private @Nullable StreamObserver<PipelineRequest> node;
@@ -59,7 +58,6 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         this.relay = relay;
         this.port = port;
         this.client = client;
-        this.passesPings = relay.passesPings();
         this.passesShares = relay.passesShares();
     }
 
@@ -274,8 +272,9 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
             return;
         }
         for (PipelineResponse.Outcome.Builder outcome : changed.getOutcomesBuilderList()) {
-            relay.answered(port.nodeId(), outcome.build());
-            Fault fault = open.remove(outcome.getId()).fault();
+            Open ended = open.remove(outcome.getId());
+            relay.answered(port.nodeId(), ended.operation(), outcome.build());
+            Fault fault = ended.fault();
             if (fault.isRace()) {
                 reportRace(fault, outcome);
             } else if (fault == Fault.MASK) {
@@ -296,7 +295,6 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
         // All streams through this port end at one loop of the node.
         greeting.clearLoops().clearLoop();
         greeting.setEpoch(relay.shownEpoch(greeting.getEpoch()));
-        greeting.setPings(passesPings && greeting.getPings());
         switch (port.lasting()) {
             case RESTART -> greeting.setBoot(greeting.getBoot() + 1);
             case STRANGER -> greeting.setClusterId("another");

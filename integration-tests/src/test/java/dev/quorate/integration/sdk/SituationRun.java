@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.load.Starvation;
@@ -78,6 +79,8 @@ final class SituationRun implements AutoCloseable {
         String run = "run" + RUNS.incrementAndGet();
         this.placeholders.put("$", run + "/");
         this.placeholders.put("%RUN", run);
+        this.placeholders.put("%OLDEST_LEVEL", Integer.toString(Feature.OLDEST_LEVEL));
+        this.placeholders.put("%LOWER_LEVEL", Integer.toString(Feature.OLDEST_LEVEL - 1));
     }
 
     /** The first step with a wrong result; later ones were left out. */
