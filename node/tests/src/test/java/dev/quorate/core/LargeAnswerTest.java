@@ -110,6 +110,34 @@ class LargeAnswerTest {
         assertThat(answered(read.join()).partial()).isTrue();
     }
 
+    @Test
+    void aRepeatedWriteShowsItsOwnValueIfTheSiblingsThatReplacedItAreTooLarge() {
+        cluster = cluster(10 << 10, 5_000);
+        Bytes context = answered(write(owners.get(0), returningSiblings(1))).contextToken();
+        answered(put(owners.get(0), "next", 1, context));
+        writeOnBothSides(1000);
+        assertThat(read(owners.get(0)).partial()).isTrue();
+
+        assertThat(values(answered(write(owners.get(0), returningSiblings(2))))).containsExactly("mine");
+    }
+
+    private static ClientWrite returningSiblings(int attempt) {
+        ClientWrite usual = ManualCluster.put("k", "mine.", Bytes.EMPTY);
+        return new ClientWrite(
+                usual.bucket(),
+                usual.key(),
+                usual.value(),
+                Bytes.EMPTY,
+                usual.consistency(),
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                true,
+                false,
+                Bytes.utf8("id"),
+                attempt,
+                Mode.STRICT);
+    }
+
     /** Both sides of a partition write as many siblings as they accept. */
     private void writeOnBothSides(int bytes) {
         cluster.node(owners.get(1)).disconnect();
@@ -155,7 +183,11 @@ class LargeAnswerTest {
     }
 
     private Result<ClientAnswer> put(NodeId node, String name, int bytes, Bytes context) {
-        CompletableFuture<Result<ClientAnswer>> answer = cluster.write(node, writtenByOne(name, bytes, context));
+        return write(node, writtenByOne(name, bytes, context));
+    }
+
+    private Result<ClientAnswer> write(NodeId node, ClientWrite write) {
+        CompletableFuture<Result<ClientAnswer>> answer = cluster.write(node, write);
         cluster.pass(Duration.ofSeconds(3));
         return answer.join();
     }

@@ -18,6 +18,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -160,7 +161,7 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
         replicated = new SentRecord(
                 dot,
                 context,
-                withAll ? object : command.returnSiblings() ? itselfAlone(object, context) : null,
+                withAll ? object : command.returnSiblings() ? itselfAlone(object, context, dot) : null,
                 semantics.numberIn(record),
                 semantics.numberExpiryMillis(command, record),
                 semantics.isIncomplete(followUp, object));
@@ -198,12 +199,15 @@ final class WriteReplication implements WriteFanOut.QuorumListener {
      * If one answer cannot carry all siblings, the client gets only the value that it wrote; its context covers no
      * other.
      */
-    private static VersionedObject itselfAlone(VersionedObject object, CausalContext context) {
-        return VersionedObject.of(
-                context,
-                object.siblings().stream()
-                        .filter(sibling -> context.covers(sibling.dot()))
-                        .toList());
+    private VersionedObject itselfAlone(VersionedObject object, CausalContext context, @Nullable Dot dot) {
+        List<Sibling> own = object.siblings().stream()
+                .filter(sibling -> context.covers(sibling.dot()))
+                .toList();
+        if (own.isEmpty() && dot != null && command.mutation() == null) {
+            // A later write has replaced it since its first attempt. Without it, the key would seem to be empty.
+            own = List.of(new Sibling(dot, local.hybridClock().last(), command.kind(), command.value()));
+        }
+        return VersionedObject.of(context, own);
     }
 
     @Override
