@@ -253,7 +253,7 @@ final class DotWitness {
                     .put(dot.toString(), new History.Tombstone(world.now(), birth.replaced));
         }
         Dot earlier = birth.call.isEmpty() ? null : storedByCall.put(birth.call, dot);
-        if (earlier != null) {
+        if (earlier != null && !mayBeOfTwoDatacenters(birth.key, earlier, dot)) {
             findings.violated("I8", birth.key, "a delete is stored twice: " + earlier + " and " + dot);
         }
         String request = birth.request + " at " + dot.actor();
@@ -261,6 +261,12 @@ final class DotWitness {
         if (other != null && world.now() - other.at() < REQUESTS_REMEMBERED) {
             findings.violated("I8", birth.key, request + " was written twice: " + other.dot() + " and " + dot);
         }
+    }
+
+    /** Each datacenter settles a local quorum by itself. */
+    private boolean mayBeOfTwoDatacenters(String key, Dot one, Dot other) {
+        return one.actor().node() != other.actor().node()
+                && history.key(key).writes.stream().anyMatch(write -> write.isDelete() && write.changedItsDatacenter);
     }
 
     private @Nullable Write putOf(Key key, Sibling sibling) {

@@ -105,6 +105,8 @@ public final class History {
 
         /** The datacenter whose owners acknowledged it as a local quorum; otherwise empty. */
         String localQuorumIn = "";
+        /** White box: it has asked for a local quorum, and was repeated in another datacenter. */
+        boolean changedItsDatacenter;
         /** The request to which this attempt belongs; empty if unknown. */
         private String request = "";
 

@@ -151,6 +151,7 @@ public final class RecordedWrite {
             write = invoke();
         }
         call.attempt(node);
+        write.changedItsDatacenter = call.hasChangedItsDatacenter();
         return write.value();
     }
 

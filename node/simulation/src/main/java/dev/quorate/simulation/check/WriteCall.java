@@ -80,7 +80,7 @@ public final class WriteCall {
     }
 
     /** The promise of a local quorum holds within one datacenter. */
-    private boolean hasChangedItsDatacenter() {
+    boolean hasChangedItsDatacenter() {
         return terms.localQuorum()
                 && asked.stream()
                                 .map(cluster.deployment()::datacenter)

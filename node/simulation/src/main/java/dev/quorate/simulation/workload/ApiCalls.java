@@ -60,7 +60,14 @@ public final class ApiCalls {
     void getAtRest(SimCluster cluster, String bucket, String key, Consumer<ClientAnswer> then) {
         String place = bucket + "/" + key + " in " + cluster;
         unanswered.add(place);
-        get(cluster, bucket, key, null, answer -> {
+        ClientGet get = getOf(bucket, key, null);
+        // Clocks that disagree make a node doubt its time also at rest, and the SDKs then ask another one (clocks.md
+        // Z6).
+        List<SimProcess> sure = cluster.serving().stream()
+                .filter(process ->
+                        !process.anyShard(shard -> shard.replica().node().time().isBehind()))
+                .toList();
+        call(sure, router -> router.get(get, TIMEOUT), answer -> {
             unanswered.remove(place);
             then.accept(answer);
         });
@@ -72,9 +79,13 @@ public final class ApiCalls {
     }
 
     void get(SimCluster cluster, String bucket, String key, @Nullable Duration touch, Consumer<ClientAnswer> then) {
-        ClientGet get = new ClientGet(
-                bucket, Bytes.utf8(key), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null, touch);
+        ClientGet get = getOf(bucket, key, touch);
         call(cluster, router -> router.get(get, TIMEOUT), then);
+    }
+
+    private static ClientGet getOf(String bucket, String key, @Nullable Duration touch) {
+        return new ClientGet(
+                bucket, Bytes.utf8(key), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null, touch);
     }
 
     void write(SimCluster cluster, ClientWrite write, Consumer<ClientAnswer> then) {
@@ -129,8 +140,12 @@ public final class ApiCalls {
     }
 
     <A> void call(SimCluster cluster, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
+        call(cluster.serving(), operation, then);
+    }
+
+    private <A> void call(
+            List<SimProcess> serving, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
         countOperation();
-        List<SimProcess> serving = cluster.serving();
         if (serving.isEmpty()) {
             return;
         }
