@@ -114,6 +114,8 @@ enum Mutant {
                     O13_A_REPETITION_DOES_NOT_ASK,
                     O15_A_DELETE_IS_STORED_ALONE -> PlainWritePlans.plan(seed);
             case O2, O3, O4, O5, O6 -> PlainWritePlans.withRewrites(seed);
+            case A11 -> BeforeOffers.of(PlanGenerator.basePlan(seed));
+            case ADDRESS_BY_THE_FIRST -> planWhere(seed, cluster -> cluster.has(Fault.Kind.NEW_ADDRESSES));
             case A12_ALONE -> planWhere(seed, cluster -> !cluster.changes().isEmpty());
             case A7 ->
                 planWhere(

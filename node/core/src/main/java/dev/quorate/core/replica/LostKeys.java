@@ -177,7 +177,7 @@ public final class LostKeys implements SoleCopies {
                 slots == 0
                         ? List.of()
                         : affectedBuckets()
-                                .filter(bucket -> !TransactionBuckets.isReserved(bucket.id()))
+                                .filter(local.keyspace().buckets()::contains)
                                 .map(Bucket::name)
                                 .toList(),
                 records.size());

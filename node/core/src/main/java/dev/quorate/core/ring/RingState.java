@@ -138,7 +138,7 @@ public final class RingState {
         return of(table, joining, Feature.LATEST_LEVEL);
     }
 
-    /** The same at any level. */
+    /** The same at either level. */
     public static RingState of(SlotTable table, List<Member> joining, int level) {
         return of(table, joining, level, node -> "");
     }
@@ -154,9 +154,7 @@ public final class RingState {
             nodes.put(
                     member.id(), new NodeEntry(member, "", "", peerAddress.apply(member.id()), "", NodeStatus.JOINING));
         }
-        RingEdit edit = RingEdit.of(table, nodes, table.width(), true);
-        edit.level = level;
-        return edit.build();
+        return RingEdit.of(table, nodes, table.width(), true).level(level).build();
     }
 
     /** Begins a change of this state: {@link RingEdit#build} has the next epoch. */

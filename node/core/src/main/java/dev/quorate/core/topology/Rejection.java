@@ -1,7 +1,5 @@
 package dev.quorate.core.topology;
 
-import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.RingState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -73,8 +71,6 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         ADDRESS_IN_USE,
         /** The link cannot be added or removed; the detail "because" has the cause and the next step. */
         LINK_REFUSED,
-        /** The change needs a higher level than the ring has. */
-        LEVEL_TOO_LOW,
         /** No bucket has this name, or this name and id. */
         BUCKET_UNKNOWN,
         /** The bucket cannot be created, changed or dropped; "because" has the cause and the next step. */
@@ -93,14 +89,6 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
 
     public static Rejection of(Reason reason) {
         return new Rejection(reason, new TreeMap<>());
-    }
-
-    /** @param what the subject of a sentence */
-    public static Rejection levelTooLow(String what, Feature feature, RingState ring) {
-        return of(Reason.LEVEL_TOO_LOW)
-                .with("feature", what)
-                .with("needed", feature.level())
-                .with("level", ring.level());
     }
 
     /** Adds a detail. */

@@ -147,8 +147,7 @@ final class ArchiveRecording {
     }
 
     private static Path configuration(Path folder, int number, List<Integer> ports) throws IOException {
-        StringBuilder yaml = new StringBuilder(
-                        "cluster: {id: 00000000-0000-0000-0000-000000000001, startLevel: latest}\n")
+        StringBuilder yaml = new StringBuilder("cluster: {id: 00000000-0000-0000-0000-000000000001}\n")
                 .append("node: n")
                 .append(number)
                 .append("\nhashSeed: '00000000000000000000000000000000'\n")

@@ -337,10 +337,15 @@ public final class ConfigFile {
         });
         int number = section.integer("number", 1, 0, 1_000_000);
         String name = section.text("name", "quorate");
-        NodeSettings.StartLevel startLevel =
-                section.choice("startLevel", NodeSettings.StartLevel.FIRST, NodeSettings.StartLevel.class);
+        // It has no effect, and the files of the previous release have it.
+        section.choice("startLevel", StartLevel.LATEST, StartLevel.class);
         section.end();
-        return new NodeSettings.Cluster(id, number, name, startLevel);
+        return new NodeSettings.Cluster(id, number, name);
+    }
+
+    private enum StartLevel {
+        FIRST,
+        LATEST
     }
 
     /** Ordered by id. A cluster without a list is this node alone. */

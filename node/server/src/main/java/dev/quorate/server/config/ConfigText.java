@@ -33,8 +33,6 @@ public final class ConfigText {
               id: %s
               number: 1
               name: quorate
-              # Enables all features once all members have started. Without it, they wait for 'kvctl cluster upgrade'.
-              startLevel: latest
             hashSeed: %s
             # Signs the contexts that clients send back. A secret: only the owner may read this file, or write
             # clusterKey: {file: cluster.key}
@@ -232,7 +230,7 @@ public final class ConfigText {
     private StringBuilder founding(NodeSettings.Founding founding) {
         NodeSettings.Cluster cluster = founding.cluster();
         line("cluster: {id: " + cluster.id() + ", number: " + cluster.number() + ", name: " + quoted(cluster.name())
-                + ", startLevel: " + YamlSection.writtenAs(cluster.startLevel()) + "}");
+                + "}");
         line("hashSeed: " + founding.hashSeed().hex());
         line("clusterKey: \"" + SECRET + "\"");
         line("node: " + founding.node());

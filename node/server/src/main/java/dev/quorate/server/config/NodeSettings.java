@@ -145,13 +145,7 @@ public record NodeSettings(
      * @param id a UUID; nodes of different clusters refuse each other
      * @param number unique among clusters that replicate to each other; part of every version
      */
-    public record Cluster(String id, int number, String name, StartLevel startLevel) {}
-
-    /** Whether a cluster from founding files stays at level 1 until an operator raises it. */
-    public enum StartLevel {
-        FIRST,
-        LATEST
-    }
+    public record Cluster(String id, int number, String name) {}
 
     /** The three addresses of a node. */
     public record Addresses(Address client, Address peer, Address admin) {

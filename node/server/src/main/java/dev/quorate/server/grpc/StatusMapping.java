@@ -320,7 +320,6 @@ public final class StatusMapping {
             case LINK_REFUSED ->
                 refused("No link was changed: " + rejection.details().getOrDefault("because", "see 'kvctl link status'")
                         + ".");
-            case LEVEL_TOO_LOW -> needsLevel(d.or("feature", "A change of buckets"), d);
             case BUCKET_UNKNOWN ->
                 new Form(
                         Code.NOT_FOUND,
@@ -406,19 +405,10 @@ public final class StatusMapping {
                     REPLICAS_REFUSED,
                     USER_REFUSED,
                     SETTINGS_REFUSED -> "CHANGE_REFUSED";
-            case LEVEL_TOO_LOW -> "NOT_BUILT";
             case BUCKET_UNKNOWN -> "BUCKET_NOT_FOUND";
             case RELEASE_TOO_OLD -> "CLUSTER_MISMATCH";
             case ADDRESS_IN_USE -> "JOIN_REFUSED";
         };
-    }
-
-    private static Form needsLevel(String feature, Details d) {
-        return new Form(
-                Code.UNIMPLEMENTED,
-                feature + " needs level " + d.or("needed", "3") + ", and the cluster has level "
-                        + d.or("level", "1 or 2")
-                        + ". Nothing was done: install this release on all nodes, then run 'kvctl cluster upgrade'.");
     }
 
     private static Form refused(String message) {

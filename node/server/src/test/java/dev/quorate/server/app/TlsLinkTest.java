@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Credential;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.admin.v1.AddLinkRequest;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
@@ -24,7 +25,11 @@ import dev.quorate.proto.peer.v1.ExchangeRequest;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.LinkGreeting;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
+import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.proto.peer.v1.PeerOperation;
+import dev.quorate.proto.peer.v1.PeerRefusal;
+import dev.quorate.proto.peer.v1.Ping;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.grpc.calls.PeerPortGuard;
 import io.grpc.Channel;
@@ -144,6 +149,34 @@ class TlsLinkTest {
 
         BucketServiceGrpc.newBlockingStub(west.admin).createBucket(create);
         eventually(() -> assertThat(problemsOfEast()).noneMatch(text -> text.startsWith("The link to west")));
+    }
+
+    @Test
+    void aLinkedClusterBelowTheOldestLevelIsRefused() throws Exception {
+        link(east, west, "");
+
+        assertThat(answerToPing(Feature.OLDEST_LEVEL).hasRefused()).isFalse();
+        assertThat(answerToPing(Feature.OLDEST_LEVEL - 1).getRefused()).isEqualTo(PeerRefusal.PEER_REFUSAL_NOT_READY);
+    }
+
+    private PeerAnswer answerToPing(int levelOfWest) throws Exception {
+        Channel channel = nodes.channel(east.node.peerAddress());
+        PeerGreeting.Builder ofWest = ofCluster(2).setClusterId("6c3f8a52-0000-4000-8000-000000000002");
+        ofWest.getLinkBuilder()
+                .setRingLevel(levelOfWest)
+                .setFamilyDigest(greet(channel, ofCluster(2)).getLink().getFamilyDigest());
+        var call = ReplicaServiceGrpc.newBlockingV2Stub(channel).exchange();
+        call.write(ExchangeRequest.newBuilder()
+                .setGreeting(ofWest)
+                .addOperations(PeerOperation.newBuilder()
+                        .setId(1)
+                        .setTimeoutMicros(30_000_000)
+                        .setPing(Ping.getDefaultInstance()))
+                .build());
+        assertThat(call.read().hasGreeting()).isTrue();
+        PeerAnswer answer = call.read().getAnswers(0);
+        call.cancel("done", null);
+        return answer;
     }
 
     private List<String> problemsOfEast() {

@@ -56,7 +56,6 @@ class ConfigFileTest extends ConfigFileFixture {
         NodeSettings fromTemplate = read(ConfigText.template());
         NodeSettings defaults = read(LEAST);
 
-        assertThat(fromTemplate.founding().cluster().startLevel()).isEqualTo(NodeSettings.StartLevel.LATEST);
         assertThat(fromTemplate.storage()).isEqualTo(defaults.storage());
         assertThat(fromTemplate.replication()).isEqualTo(defaults.replication());
         assertThat(fromTemplate.antiEntropy()).isEqualTo(AntiEntropyConfig.DEFAULTS);

@@ -112,24 +112,19 @@ final class DiskRoomTest {
 
     @Test
     void aFewSlotsThatAJoinPassesThroughAFullNodeDoNotHoldItUp() {
-        PlanWorld racked = new PlanWorld(1, 3, 4, 10);
-        NodeId joined = racked.admit(1, "r0");
-        // Racks make such a plan necessary only at some sizes.
-        while (movesOnlyTo(joined, racked) && joined.number() < 30) {
+        PlanWorld racked = new PlanWorld(1, 4, 4, 8);
+        for (int number = 5; number < 9; number++) {
+            racked.admit(1, "r" + number % 4);
             racked.commit();
             RingEdit moved = racked.ring.edit();
             racked.ring.moves().forEach(moved::finish);
             racked.ring = moved.build();
-            joined = racked.admit(1, "r" + (joined.number() + 1) % 4);
         }
-        racked.ring.table().members().forEach(member -> announce(member.id(), 900, 1000));
+        racked.ring.nodes().keySet().forEach(node -> announce(node, 900, 1000));
+        NodeId joined = racked.admit(1, "r1");
 
-        assertThat(movesOnlyTo(joined, racked)).isFalse();
+        assertThat(racked.plan(scope).moves()).anyMatch(move -> !move.to().equals(joined));
         assertThat(racked.refusal(scope)).isEmpty();
-    }
-
-    private boolean movesOnlyTo(NodeId joined, PlanWorld racked) {
-        return racked.plan(scope).moves().stream().allMatch(move -> move.to().equals(joined));
     }
 
     @Test

@@ -26,9 +26,6 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clusters of bootstrap files, and rings from below the oldest level (rules.md U6 to U8). Of five founders, n1 to n3 vote. */
 class FirstUpgradeTest {
@@ -189,35 +186,29 @@ class FirstUpgradeTest {
                         to -> assertThat(TransactionBuckets.of(to.next())).isEmpty());
     }
 
-    static Stream<Arguments> mistakes() {
-        return Stream.of(
-                trace("U6_A_CHANGE_PRECEDES_THE_FIRST_UPGRADE", FirstUpgradeTest::theFirstChangeAlreadySeesTheBuckets),
-                trace(
-                        "U6_AN_EMPTY_FOUNDER_RAISES_THE_LEVEL",
-                        FirstUpgradeTest::aFounderWithAnEmptyDiskLeavesTheLevelOfAClusterThatMayRollBack),
-                trace(
-                        "U7_ANY_NODE_STOPS_AT_A_LOW_RING",
-                        FirstUpgradeTest::onlyANodeWithAnEmptyDiskStopsAtARingBelowTheOldestLevel),
-                trace(
-                        "U7_A_RAISED_RING_IS_A_BASE",
-                        FirstUpgradeTest::theRingOfAnAdmissionIsNoBaseOfChangesAfterARestart),
-                trace(
-                        "U8_AN_EMPTY_FOUNDER_IS_NOT_RECOGNISED",
-                        FirstUpgradeTest::aFounderWithAnEmptyDiskRestartsTheFeedsThatLostKeys),
-                trace(
-                        "U8_TRANSACTIONS_TAKE_THE_ID_OF_A_BUCKET",
-                        FirstUpgradeTest::aClusterWithAReservedBucketIdIsUpgradedAndHasNoTransactions));
-    }
-
-    private static Arguments trace(String mistake, Consumer<FirstUpgradeTest> trace) {
-        return Arguments.of(mistake, trace);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("mistakes")
+    @Test
     @WithMistakes
-    void itsTraceCatchesTheMistake(String mistake, Consumer<FirstUpgradeTest> trace) {
-        assertThatThrownBy(() -> Planted.during(mistake, () -> trace.accept(this)))
-                .isInstanceOf(AssertionError.class);
+    void theTracesCatchTheirMistakes() {
+        assertCaught("U6_A_CHANGE_PRECEDES_THE_FIRST_UPGRADE", FirstUpgradeTest::theFirstChangeAlreadySeesTheBuckets);
+        assertCaught(
+                "U6_AN_EMPTY_FOUNDER_RAISES_THE_LEVEL",
+                FirstUpgradeTest::aFounderWithAnEmptyDiskLeavesTheLevelOfAClusterThatMayRollBack);
+        assertCaught(
+                "U7_ANY_NODE_STOPS_AT_A_LOW_RING",
+                FirstUpgradeTest::onlyANodeWithAnEmptyDiskStopsAtARingBelowTheOldestLevel);
+        assertCaught(
+                "U7_A_RAISED_RING_IS_A_BASE", FirstUpgradeTest::theRingOfAnAdmissionIsNoBaseOfChangesAfterARestart);
+        assertCaught(
+                "U8_AN_EMPTY_FOUNDER_IS_NOT_RECOGNISED",
+                FirstUpgradeTest::aFounderWithAnEmptyDiskRestartsTheFeedsThatLostKeys);
+        assertCaught(
+                "U8_TRANSACTIONS_TAKE_THE_ID_OF_A_BUCKET",
+                FirstUpgradeTest::aClusterWithAReservedBucketIdIsUpgradedAndHasNoTransactions);
+    }
+
+    private static void assertCaught(String mistake, Consumer<FirstUpgradeTest> trace) {
+        assertThatThrownBy(() -> Planted.during(mistake, () -> trace.accept(new FirstUpgradeTest())), mistake)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("xpect");
     }
 }
