@@ -42,6 +42,28 @@ class DocsTest {
     }
 
     @Test
+    void everyPageThatASourceNamesExists() throws IOException {
+        List<String> missing = new ArrayList<>();
+        for (Path source : files(ROOT, ".md", ".java", ".proto", ".py", ".go", ".ts", ".yaml", ".sh", ".service")) {
+            // A pattern that begins with plain text is searched many times faster than one that begins with \b.
+            for (String page : found("docs/(?<=\\bdocs/)([a-z/-]+\\.md)", source)) {
+                if (!Files.exists(ROOT.resolve("docs").resolve(page))) {
+                    missing.add(source + ": " + page);
+                }
+            }
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void theSectionsThatMessagesQuoteExist() {
+        assertThat(ROOT.resolve("docs/operate/disks.md"))
+                .content()
+                .contains("# Damaged files\n", "# Start a node from an older copy\n");
+        assertThat(ROOT.resolve("docs/operate/datacenters.md")).content().contains("# A bucket is not carried\n");
+    }
+
+    @Test
     void everyReasonIsDescribedWithItsStatus() throws IOException {
         Path reasons = ROOT.resolve("proto/src/main/proto/quorate/kv/v1/error_reason.proto");
         String page = Files.readString(ROOT.resolve("docs/reference/errors.md"));
