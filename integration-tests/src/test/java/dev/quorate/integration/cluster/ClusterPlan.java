@@ -1,5 +1,6 @@
 package dev.quorate.integration.cluster;
 
+import dev.quorate.core.ring.Feature;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -223,6 +224,13 @@ public record ClusterPlan(
                 proxied,
                 datacenters,
                 isProcess);
+    }
+
+    /** The nodes may migrate a data directory below the oldest level. Earlier releases refuse such a file. */
+    public ClusterPlan permittingMigration() {
+        return withStorage(
+                storage.directory(),
+                storage.settings().replaceFirst("}$", ", migrateTo: " + Feature.LATEST_LEVEL + "}"));
     }
 
     /** Only founding files can give each node its own proxies. */

@@ -1,9 +1,12 @@
 package dev.quorate.integration.cluster;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
 import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.admin.v1.InspectServiceGrpc;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
@@ -19,6 +22,17 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Replicas {
 
     private Replicas() {}
+
+    /** With a plain stub, which works at every level. */
+    public static void put(ClusterNode node, String key, String value) {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value))
+                .build();
+        Starvation.outlast(() -> node.askClientPort(channel -> KvServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(Patience.LIMIT)
+                .put(put)));
+    }
 
     public static InspectKeyResponse inspect(ClusterNode asked, String key) {
         return asked.askAdmin(channel -> InspectServiceGrpc.newBlockingStub(channel)

@@ -15,6 +15,7 @@ import dev.quorate.integration.cluster.Replicas;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.FormerRelease;
+import dev.quorate.integration.process.Programs;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
@@ -127,16 +128,19 @@ final class DatacentersIT {
             cluster.startWithoutUpgrade();
             List<String> keys =
                     IntStream.range(0, 200).mapToObj(key -> "k" + key).toList();
-            try (QuorateClient client = cluster.client()) {
-                keys.forEach(key -> Starvation.outlast(() ->
-                        client.bucket("default", Codec.utf8()).put(Codec.utf8().encode(key), "v", WRITE)));
-            }
+            keys.forEach(key -> Replicas.put(cluster.node(1), key, "v"));
+            Replicas.awaitEqual(cluster.node(1), keys, Patience.LIMIT);
             Changes.Ring first = Changes.ring(cluster.node(1));
 
             for (ClusterNode node : cluster.nodes()) {
-                cluster.restartInThisJvm(node);
-                assertThat(Changes.ring(node)).isEqualTo(first);
+                assertThat(node.stop()).isZero();
+                node.moveIntoThisJvm();
+                node.install(Programs.THIS_RELEASE);
+                cluster.configure(node.number(), cluster.plan().permittingMigration());
             }
+            cluster.start();
+            assertThat(cluster.nodes())
+                    .allSatisfy(node -> assertThat(Changes.ring(node)).isEqualTo(first));
             hasAll(cluster, keys);
             spread(cluster);
             Replicas.awaitEqual(cluster.node(1), keys, Patience.LIMIT);

@@ -36,6 +36,7 @@ import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.Transaction;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of the {@link FormerRelease} are replaced one by one under load. As in a rolling restart, only a stall may fail a request, and only a few. */
+/**
+ * Nodes of the {@link FormerRelease} are replaced one by one under load. As in a rolling restart, only a stall may fail a request, and only a few.
+ * A cluster below the oldest level must go through that release, or be migrated.
+ */
 @Alone
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -60,6 +64,8 @@ final class RollingUpgradeIT {
 
     /** A fault that hits a third of all keys misses so many once in 3,000 times. */
     private static final int KEYS_AT_ONE_NODE = 20;
+
+    private static final String JOIN_TOKEN = "a-token-of-this-test";
 
     private final Path folder;
 
@@ -175,6 +181,116 @@ final class RollingUpgradeIT {
         }
     }
 
+    /** Each refusal names the previous release as the next step, and that step works. */
+    @Test
+    void aClusterOfLevel1RefusesThisReleaseUntilThePreviousOneHasRaisedItsLevel() throws Exception {
+        String previous = FormerRelease.PREVIOUS.classPath();
+        try (Cluster cluster = Cluster.prepare(folder, planWithJoins())) {
+            Map<String, String> untouched = startAtLevel1(cluster, previous);
+
+            ClusterNode founder = cluster.node(3);
+            assertThat(founder.stop()).isZero();
+            assertThat(lastWordsWithThisRelease(founder))
+                    .contains("has level 1,", "Nothing was changed", "install 1.4.0", "storage.migrateTo: 12");
+            assertThat(founder.awaitEnd()).isEqualTo(2);
+            startWith(cluster, founder, previous);
+
+            assertThat(founder.stop()).isZero();
+            founder.wipe();
+            assertThat(lastWordsWithThisRelease(founder)).contains("install the release of the other nodes");
+            startWith(cluster, founder, previous);
+
+            assertThatThrownBy(() -> cluster.join(1, JOIN_TOKEN))
+                    .hasMessageContainingAll("n4 ended", "install the release of the other nodes");
+            startWith(cluster, cluster.node(4), previous);
+            assertHaveLevel(cluster, 1);
+
+            cluster.upgrade();
+            for (ClusterNode node : cluster.nodes()) {
+                cluster.restartInThisJvm(node);
+            }
+            assertHaveLevel(cluster, Feature.OLDEST_LEVEL);
+            cluster.upgrade();
+            assertHaveLevel(cluster, Feature.LATEST_LEVEL);
+            awaitEveryReplicaHolds(cluster, untouched);
+        }
+    }
+
+    @Test
+    void migratedNodesRefuseOneThatIsLeftBehindUntilItIsMigratedToo() throws Exception {
+        try (Cluster cluster = Cluster.prepare(folder, planWithJoins())) {
+            Map<String, String> untouched = startAtLevel1(cluster, FormerRelease.PREVIOUS.classPath());
+            List<ClusterNode> migrated = List.of(cluster.node(1), cluster.node(2));
+            ClusterNode behind = cluster.node(3);
+            migrate(cluster, cluster.node(1));
+            cluster.awaitReady(List.of(cluster.node(1)));
+            Polls.sparingly("n1 says why it does not use n3")
+                    .untilAsserted(() -> assertThat(cluster.node(1).unreachableBecause(behind.id()))
+                            .hasValueSatisfying(why -> assertThat(why).contains("storage.migrateTo")));
+
+            migrate(cluster, cluster.node(2));
+            cluster.awaitReady(migrated);
+            try (QuorateClient client = Starvation.patientClient()
+                    .seeds(cluster.seeds(List.of(1, 2)))
+                    .build()) {
+                untouched.putAll(writeOnce(client, "while n3 is left behind"));
+            }
+            assertThat(behind.cluster().getLevel()).isOne();
+            assertThat(behind.unreachableBecause("n1")).isPresent();
+
+            migrate(cluster, behind);
+            cluster.awaitReady();
+            cluster.upgrade();
+            assertHaveLevel(cluster, Feature.LATEST_LEVEL);
+            awaitEveryReplicaHolds(cluster, untouched);
+        }
+    }
+
+    private static ClusterPlan planWithJoins() {
+        return ClusterPlan.plaintext(3, Trial.SEED)
+                .withSettings("joinToken: " + JOIN_TOKEN + "\n" + Trial.PROMPT_HINTS);
+    }
+
+    /** Returns the keys that it has written. The ring is changed once, so that the nodes have stored one. */
+    private static Map<String, String> startAtLevel1(Cluster cluster, String previous) throws IOException {
+        cluster.nodes().forEach(node -> node.install(previous));
+        cluster.startWithoutUpgrade();
+        changeRing(cluster, cluster.node(1), 2);
+        assertHaveLevel(cluster, 1);
+        // The SDKs of this release make no calls at that level.
+        Map<String, String> values = valuesOf("at level 1");
+        values.forEach((key, value) -> Replicas.put(cluster.node(1), key, value));
+        awaitEveryReplicaHolds(cluster, values);
+        return values;
+    }
+
+    private static String lastWordsWithThisRelease(ClusterNode node) throws Exception {
+        int logged = node.logText().length();
+        node.install(Programs.THIS_RELEASE);
+        node.start();
+        assertThat(node.awaitEnd()).isNotZero();
+        return node.logText().substring(logged);
+    }
+
+    private static void startWith(Cluster cluster, ClusterNode node, String release) throws IOException {
+        node.install(release);
+        node.start();
+        cluster.awaitReady();
+    }
+
+    private static void migrate(Cluster cluster, ClusterNode node) throws Exception {
+        assertThat(node.stop()).isZero();
+        cluster.configure(node.number(), cluster.plan().permittingMigration());
+        node.moveIntoThisJvm();
+        node.install(Programs.THIS_RELEASE);
+        node.start();
+    }
+
+    private static void assertHaveLevel(Cluster cluster, int level) {
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.cluster().getLevel()).isEqualTo(level));
+    }
+
     /** A founder with an empty disk begins with the first ring of its file. It must not raise the level, which would end the way back. */
     private static void wipe(Trial trial, ClusterNode founder) throws Exception {
         Cluster cluster = trial.cluster();
@@ -188,19 +304,23 @@ final class RollingUpgradeIT {
         Polls.sparingly(founder.id() + " has recovered, and votes")
                 .until(() -> founder.metric("recovering_slots") == 0 && founder.metric("ring_abstaining") == 0);
         trial.phase(founder.id() + " has recovered");
-        assertThat(cluster.nodes())
-                .allSatisfy(node -> assertThat(node.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL - 1));
+        assertHaveLevel(cluster, Feature.OLDEST_LEVEL);
     }
 
     /** The load overwrites its keys all the time, which would hide a lost record. These keys are never written again. */
     private static Map<String, String> writeOnce(QuorateClient client, String when) {
+        Map<String, String> values = valuesOf(when);
+        Bucket<String> bucket = client.bucket("default", Codec.utf8());
+        Starvation.outlastEach(List.copyOf(values.keySet()), key -> bucket.putAsync(key, values.get(key)));
+        return values;
+    }
+
+    private static Map<String, String> valuesOf(String when) {
         Map<String, String> values = new TreeMap<>();
         for (int number = 0; number < UNTOUCHED_KEYS; number++) {
             // Up to 4 kB, because large records are stored apart.
             values.put(when + " " + number, number + "x".repeat(40 * number));
         }
-        Bucket<String> bucket = client.bucket("default", Codec.utf8());
-        Starvation.outlastEach(List.copyOf(values.keySet()), key -> bucket.putAsync(key, values.get(key)));
         return values;
     }
 
