@@ -7,17 +7,12 @@ import dev.quorate.integration.process.DevPorts;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
-import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
-import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.testing.Patience;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(DevPorts.class)
 final class LinkedFormatIT {
     private static final Duration POLL = Duration.ofMillis(250);
-
 
     @TempDir
     private Path folder;
@@ -52,16 +46,16 @@ final class LinkedFormatIT {
             assertThat(compared).as("no comparison had to find a key").containsPattern("ago +0 keys");
         }
         kvctl("cluster", "upgrade", "--yes", "--cluster", "east");
-        
+
         assertThat(kvctl("get", "cart", "--cluster", "east")).contains("book", "lamp");
     }
-
 
     /** Through the launcher, because the proxy that it starts gets its class path. */
     private void up() throws IOException, InterruptedException {
         String launcher = Path.of(System.getProperty("repository"), "kvctl").toString();
         List<String> command = List.of(launcher, "dev", "up", "--wait", Patience.LIMIT.toSeconds() + "s");
-        assertThat(outOf(Programs.run(command, environment(), folder, Patience.LIMIT.multipliedBy(3)))).contains("n1");
+        assertThat(outOf(Programs.run(command, environment(), folder, Patience.LIMIT.multipliedBy(3))))
+                .contains("n1");
     }
 
     private String kvctl(String... arguments) {

@@ -1,15 +1,14 @@
 package dev.quorate.integration.upgrade;
 
-import dev.quorate.core.ring.Feature;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
@@ -28,10 +27,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -293,10 +290,10 @@ final class StorageFormatIT {
                                 .formatted(member.clientAddress(), member.peerPort(), member.adminAddress()));
             }
             assertThat(yaml).contains(node.clientAddress());
-if (Integer.parseInt(format.split("-", 2)[0]) < Feature.OLDEST_LEVEL) {
-assertThat(yaml).contains("\nstorage:\n");
-yaml = yaml.replace("\nstorage:\n", "\nstorage:\n  migrateTo: " + Feature.LATEST_LEVEL + "\n");
-}
+            if (Integer.parseInt(format.split("-", 2)[0]) < Feature.OLDEST_LEVEL) {
+                assertThat(yaml).contains("\nstorage:\n");
+                yaml = yaml.replace("\nstorage:\n", "\nstorage:\n  migrateTo: " + Feature.LATEST_LEVEL + "\n");
+            }
             Files.writeString(node.configuration(), yaml + Trial.PROMPT_HINTS);
         }
         cluster.startWithoutUpgrade();
@@ -308,7 +305,9 @@ yaml = yaml.replace("\nstorage:\n", "\nstorage:\n  migrateTo: " + Feature.LATEST
                         .equals(cluster.seeds()));
     }
 
-private void upgrade() { kvctl("cluster", "upgrade", "--yes"); }
+    private void upgrade() {
+        kvctl("cluster", "upgrade", "--yes");
+    }
 
     private String kvctl(String... arguments) {
         Map<String, String> environment =
