@@ -173,7 +173,7 @@ class AddressesTest {
 
     private static NodeEntry entry(int node, String client, String peer, String admin) {
         Member placement = new Member(new NodeId(node), 1, "dc1", "r1", "h" + node);
-        return new NodeEntry(placement, "disk-" + node, client, peer, admin, NodeStatus.NORMAL);
+        return new NodeEntry(placement, "", client, peer, admin, NodeStatus.NORMAL);
     }
 
     private static ClusterSettings clusterSettings(int node, RingState ring) {

@@ -44,9 +44,8 @@ final class AutoscaleServiceTest {
     }
 
     @Test
-    void settingsNeedTheLevelAreCheckedAndSurviveARestart() throws Exception {
+    void settingsAreCheckedAndSurviveARestart() throws Exception {
         start(1);
-        assertThatThrownBy(this::decision).hasMessageContainingAll("Autoscaling", "level 5", "cluster upgrade");
         cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
 
         assertThat(decision().getSettings().getReplaceAfter()).isEqualTo(Durations.ZERO);

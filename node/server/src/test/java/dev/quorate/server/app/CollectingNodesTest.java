@@ -115,7 +115,6 @@ class CollectingNodesTest {
     @Tag("full")
     void expiredValuesLeaveTheDiskOnceTheyAreCollected() throws Exception {
         nodes = LocalNodes.start(folder, 1, "", LocalNodes.TIMING.with(QUICK));
-        assertThatThrownBy(this::compact).hasMessageContainingAll("needs level 7", "kvctl cluster upgrade");
         cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         cluster().pauseTransfers(PauseTransfersRequest.getDefaultInstance());
         byte[] value = new byte[9000];

@@ -119,7 +119,8 @@ class CompressedBucketTest {
 
     @Test
     void aBucketBeginsToCompressWithTheValuesItHas() throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 1, "")) {
+        try (LocalNodes nodes =
+                LocalNodes.start(folder, 1, "buckets: [{name: default, id: 1, blindWrites: sibling}]\n")) {
             nodes.kv(1).put(put(FIRST));
             nodes.stop(1);
             nodes.startWith(1, onlyNode(nodes) + bucket(dictionary(1)));

@@ -229,9 +229,10 @@ class ElasticTest {
                 }
             }
             nodes.stop(4);
-            assertThat(catchThrowableOfType(Exception.class, () -> nodes.startJoining(4, TOKEN)))
-                    .hasMessageContaining("NODE_REMOVED")
-                    .hasMessageContaining("n4 has left");
+            nodes.startJoining(4, TOKEN);
+            awaitNodes("its machine joins again, under a new id")
+                    .ignoreExceptions()
+                    .until(() -> member(nodes, 1, "n5").getStatus() == MemberStatus.MEMBER_STATUS_JOINING);
             assertThat(nodes.fatal).isEmpty();
         }
     }
@@ -277,11 +278,12 @@ class ElasticTest {
                             .getPlan(GetPlanRequest.getDefaultInstance())
                             .getPlanId())
                     .isEmpty();
+            awaitNodes("the first upgrade").until(() -> topologyEpoch(nodes, 2) == 2);
             LinkedBlockingQueue<PipelineResponse> heard = pipeline(nodes, 2);
             assertThat(heard.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)
                             .getGreeting()
                             .getEpoch())
-                    .isEqualTo(1);
+                    .isEqualTo(2);
             StagedChange.Builder twice = StagedChange.newBuilder()
                     .setNode("n2")
                     .setWeight(StagedChange.Weight.newBuilder().setWeight(2));
@@ -289,7 +291,7 @@ class ElasticTest {
                     .hasSize(1);
             assertThat(heard.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS).getEpoch())
                     .as("a client that asks for nothing")
-                    .isEqualTo(2);
+                    .isEqualTo(3);
             awaitNodes("gossiped").until(() -> member(nodes, 3, "n2").hasStaged());
             String planId =
                     admin(nodes, 3).getPlan(GetPlanRequest.getDefaultInstance()).getPlanId();

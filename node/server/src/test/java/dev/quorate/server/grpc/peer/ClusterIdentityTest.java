@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ClusterIdentityTest {
     private static final int PREVIOUS = Feature.OLDEST_LEVEL;
     private static final int THIS = Feature.LATEST_LEVEL;
-    private static final RingState FIRST = PeerFixture.ring(2);
+    private static final RingState FIRST = PeerFixture.firstRingOfFiles();
     private static final RingState WITH_BUCKETS = FIRST.edit()
             .buckets(BucketCatalog.NONE.with(new Bucket("default", 1, 2, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN)))
             .build();

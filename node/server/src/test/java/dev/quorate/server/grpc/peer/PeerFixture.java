@@ -42,6 +42,11 @@ public final class PeerFixture {
                 .build();
     }
 
+    /** As n1 and n2 compute it from their founding files. */
+    static RingState firstRingOfFiles() {
+        return RingState.genesis(List.of(founder(N1, "h1"), founder(N2, "h2")), 2, 4);
+    }
+
     private static NodeEntry founder(NodeId id, String host) {
         Member placement = new Member(id, 1, "dc1", "r1", host);
         return new NodeEntry(placement, "", host + ":7400", host + ":7401", host + ":7402", NodeStatus.NORMAL);
