@@ -206,7 +206,8 @@ public final class RingState {
         if (entry != null) {
             return entry.status();
         }
-        return id.number() < nextNodeNumber ? NodeStatus.LEFT : null;
+        // A gap in a bootstrap file may be a mistake of that file, which must dismiss no node (rules.md U8).
+        return !version.isFirst() && id.number() < nextNodeNumber ? NodeStatus.LEFT : null;
     }
 
     /** Whether the node has left, or was removed. */

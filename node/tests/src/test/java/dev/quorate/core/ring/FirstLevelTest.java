@@ -55,6 +55,20 @@ class FirstLevelTest {
         assertThat(RingCodec.decodeStored(storedAt(1, first))).isEqualTo(first);
     }
 
+    @Test
+    void aNodeThatABootstrapFileOmitsHasNotLeft() {
+        NodeId omitted = new NodeId(2);
+        RingState first = RingState.genesis(
+                AnyRingState.evenly(4, 2, 3, 4).nodes().values().stream()
+                        .filter(entry -> !entry.id().equals(omitted))
+                        .toList(),
+                3,
+                4);
+
+        assertThat(first.statusOf(omitted)).isNull();
+        assertThat(first.edit().paused(true).build().statusOf(omitted)).isEqualTo(NodeStatus.LEFT);
+    }
+
     @ParameterizedTest
     @MethodSource("formerLevels")
     void aStoredRingIsRaisedAndKeepsAllElse(int level) {

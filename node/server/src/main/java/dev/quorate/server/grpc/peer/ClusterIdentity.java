@@ -240,7 +240,7 @@ public record ClusterIdentity(
     /** Why a node with an empty disk cannot become part of a cluster of that level, and the next step (rules.md U7). */
     public static String levelTooLow(int level) {
         return "the cluster has level " + level + ", and this release runs from level " + Feature.OLDEST_LEVEL
-                + " on: install the release of the other nodes on this one";
+                + " on: install the release of the other nodes on this one, and start it with an empty storage.dir";
     }
 
     /** Why a node must not serve whose disk the cluster has given up, and the next step if it cannot ask for admission itself (rules.md Y6). */

@@ -141,10 +141,16 @@ final class RecordTree extends RunCursor {
     }
 
     private CorruptStorageException damaged(long page) {
-        return stored.beyondRepair("among its records, page " + page + " is damaged");
+        return refusal("among its records, page " + page + " is damaged");
     }
 
     private CorruptStorageException unreadable(IOException failure) {
-        return stored.beyondRepair("its records cannot be read: " + failure);
+        return refusal("its records cannot be read: " + failure);
+    }
+
+    private CorruptStorageException refusal(String finding) {
+        return new CorruptStorageException(
+                stored.beyondRepair(finding).getMessage()
+                        + ". The migration has changed nothing, so if this node has the only copy of any key, first start it with its earlier release and back up what that can read");
     }
 }

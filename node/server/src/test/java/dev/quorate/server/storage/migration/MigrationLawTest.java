@@ -413,7 +413,7 @@ class MigrationLawTest {
 
         assertThatThrownBy(() -> old.startAndCheck(old.path, LATEST))
                 .isInstanceOf(CorruptStorageException.class)
-                .hasMessageContainingAll("data.mdb is damaged", "among its records", "Next: ");
+                .hasMessageContainingAll("data.mdb is damaged", "among its records", "Next: ", "has changed nothing");
         assertUnchanged(old.path, before);
     }
 }
