@@ -29,8 +29,6 @@ import java.util.function.Supplier;
  * where the others do not look for it, so they are refused at the first message. Rings may differ, since nodes adopt a new one at different times, but not
  * under the same version. Confined to the event loop.
  *
- * @param format of the data directory at the start
- * @param mayHoldRecords false only while a process with an empty disk waits for the ring
  * @param digest of the settings that must be equal
  * @param proof of the nodes' addresses
  * @param hasher names keys in the log, which never holds one
@@ -38,15 +36,20 @@ import java.util.function.Supplier;
 public record ClusterIdentity(
         String clusterId,
         NodeId self,
-        int format,
         LongSupplier boot,
-        BooleanSupplier mayHoldRecords,
+        OwnDisk disk,
         CurrentRing ring,
         long digest,
         PeerProof proof,
         KeyHasher hasher) {
     /** Raised by changes of the peer protocol that older nodes would misread. */
     public static final int PROTOCOL_VERSION = 3;
+
+    /**
+     * @param format of the data directory at the start
+     * @param mayHoldRecords false only while a process with an empty disk waits for the ring
+     */
+    record OwnDisk(int format, BooleanSupplier mayHoldRecords) {}
 
     /** @param location of this node; empty while it is not known */
     public static ClusterIdentity of(
@@ -75,9 +78,8 @@ public record ClusterIdentity(
         return new ClusterIdentity(
                 cluster.clusterId(),
                 cluster.node(),
-                format,
                 boot,
-                mayHoldRecords,
+                new OwnDisk(format, mayHoldRecords),
                 ring,
                 digest,
                 proof,
@@ -124,7 +126,7 @@ public record ClusterIdentity(
                 .setExpectedNode(peer.number())
                 .setRingVersion(state.version().packed())
                 .setRingDigest(state.table().digest())
-                .setHoldsRecords(mayHoldRecords.getAsBoolean())
+                .setHoldsRecords(disk.mayHoldRecords.getAsBoolean())
                 .build());
     }
 
@@ -213,6 +215,7 @@ public record ClusterIdentity(
     private Optional<ConnectionEnd> objectionToRelease(PeerGreeting greeting, String other) {
         RingState state = ring.state();
         int supported = levelOf(greeting.getLevel());
+        int format = disk.format;
         String release = other + " runs a release that supports only level " + supported;
         // The migration has raised this node's rings, and the other node has the same versions at a lower level
         // (rules.md U5).

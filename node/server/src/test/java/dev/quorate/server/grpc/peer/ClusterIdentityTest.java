@@ -63,9 +63,8 @@ class ClusterIdentityTest {
         ClusterIdentity self = new ClusterIdentity(
                 other.clusterId(),
                 N1,
-                format,
                 other.boot(),
-                () -> true,
+                new ClusterIdentity.OwnDisk(format, () -> true),
                 new CurrentRing(own),
                 other.digest(),
                 other.proof(),
