@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ring.Feature;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node runs at its own level and at that of the previous release (releasing.md). Whatever serves the lower one names a {@link Feature}, so the commit
@@ -27,6 +30,21 @@ class TwoLevelsArchitectureTest {
     @Test
     void theOldestLevelIsThatOfThePreviousRelease() {
         assertThat(Feature.OLDEST_LEVEL).isEqualTo(Feature.LATEST_LEVEL - 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cli/src/main/java/dev/quorate/cli/connect/Levels.java",
+                "sdk-java/src/main/java/dev/quorate/sdk/TopologyCheck.java",
+                "sdk-python/src/quorate/_session.py",
+                "sdk-go/request.go",
+                "sdk-typescript/src/call.ts"
+            })
+    void clientsHaveTheSameOldestLevel(String source) {
+        assertThat(Path.of("../..", source))
+                .content(StandardCharsets.UTF_8)
+                .containsPattern("(OLDEST_LEVEL|oldestLevel) = " + Feature.OLDEST_LEVEL + "\\b");
     }
 
     @Test
