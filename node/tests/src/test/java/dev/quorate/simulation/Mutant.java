@@ -116,7 +116,12 @@ enum Mutant {
             case O2, O3, O4, O5, O6 -> PlainWritePlans.withRewrites(seed);
             case A11 -> BeforeOffers.of(PlanGenerator.basePlan(seed));
             case ADDRESS_BY_THE_FIRST -> planWhere(seed, cluster -> cluster.has(Fault.Kind.NEW_ADDRESSES));
-            case A12_ALONE -> planWhere(seed, cluster -> !cluster.changes().isEmpty());
+            case A12_ALONE ->
+                planWhere(
+                        seed,
+                        cluster -> cluster.changes().size() > 2
+                                && cluster.setup().log2Slots() > 1
+                                && (cluster.has(Fault.Kind.LOSS) || cluster.has(Fault.Kind.WRITES_REFUSED)));
             case A7 ->
                 planWhere(
                         seed,
