@@ -236,7 +236,7 @@ public record ClusterIdentity(
         }
         return supported < state.level()
                 ? mismatch(release + ", and this cluster was upgraded to level " + state.level()
-                        + ": install the release of the other nodes there")
+                        + ": install the release of the other nodes there, with storage.migrateTo if it asks for that")
                 : Optional.empty();
     }
 
