@@ -27,15 +27,16 @@ func (f *fakeCluster) batch(bucket string, writes bool) time.Duration {
 	return time.Since(began)
 }
 
-// batchTransfer is the time that the windows of a batch's writes allow for their message.
+// batchTransfer is the most time that the windows of a batch's writes allow for their message, whose size
+// depends on the order of the goroutines.
 const batchTransfer = 2 * ms
 
 func TestABatchLeavesASilentNodeWithoutBudget(t *testing.T) {
-	for writes, takes := range map[bool]time.Duration{false: silenceLimit, true: silenceLimit + batchTransfer} {
+	for writes, transfer := range map[bool]time.Duration{false: 0, true: batchTransfer} {
 		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 			f.useUpBudget()
 			f.nodes[0].freeze(time.Hour)
-			expectEqual(t, f.batch(typeLatest, writes), takes)
+			expectWithin(t, f.batch(typeLatest, writes), silenceLimit, silenceLimit+transfer)
 			expectEqual(t, len(f.seen()), minLimitCalls+maxConcurrentKeys)
 			expectEqual(t, f.client.Counters.FreeMoves.Load(), minLimitCalls)
 			expectEqual(t, f.client.Counters.Redials.Load(), 0)
@@ -49,7 +50,7 @@ func TestABatchLeavesASilentNodeForOwnersThatLag(t *testing.T) {
 		f.nodes[0].freeze(time.Hour)
 		f.nodes[1].freeze(480 * ms)
 		f.nodes[2].freeze(480 * ms)
-		expectEqual(t, f.batch(typeLatest, true), silenceLimit+batchTransfer)
+		expectWithin(t, f.batch(typeLatest, true), silenceLimit, silenceLimit+batchTransfer)
 	})
 }
 
