@@ -7,7 +7,6 @@ import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.topology.PlanScope.DiskUse;
 import dev.quorate.core.topology.RingPlan.Overfill;
@@ -112,16 +111,9 @@ final class DiskRoomTest {
 
     @Test
     void aFewSlotsThatAJoinPassesThroughAFullNodeDoNotHoldItUp() {
-        PlanWorld racked = new PlanWorld(1, 4, 4, 8);
-        for (int number = 5; number < 9; number++) {
-            racked.admit(1, "r" + number % 4);
-            racked.commit();
-            RingEdit moved = racked.ring.edit();
-            racked.ring.moves().forEach(moved::finish);
-            racked.ring = moved.build();
-        }
+        PlanWorld racked = new PlanWorld(1, 8, 4, 10);
         racked.ring.nodes().keySet().forEach(node -> announce(node, 900, 1000));
-        NodeId joined = racked.admit(1, "r1");
+        NodeId joined = racked.admit(1, "r2");
 
         assertThat(racked.plan(scope).moves()).anyMatch(move -> !move.to().equals(joined));
         assertThat(racked.refusal(scope)).isEmpty();
