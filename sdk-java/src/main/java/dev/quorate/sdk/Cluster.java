@@ -347,7 +347,8 @@ final class Cluster implements NodeConnection.Watcher {
         }
         Ring known = ring;
         Ring newer = told;
-        if (known != null && Long.compareUnsigned(told.epoch(), known.epoch()) <= 0) {
+        boolean migrated = known != null && told.epoch() == known.epoch() && told.level() > known.level();
+        if (known != null && !migrated && Long.compareUnsigned(told.epoch(), known.epoch()) <= 0) {
             newer = told.epoch() == known.epoch() ? found(known, told) : null;
         }
         if (newer == null) {

@@ -125,8 +125,10 @@ final class RingFetcher {
         underWay++;
         lastFetchNanos = loop.nanos();
         Ring known = cluster.ring();
-        // A lost member may have another address in the ring of the same epoch.
-        long knownEpoch = known == null || cluster.hasLostMember() ? 0 : known.epoch();
+        // A lost member may have another address in the ring of the same epoch, and a migration raises its level.
+        long knownEpoch = known == null || cluster.hasLostMember() || TopologyCheck.missingLevel(known) != null
+                ? 0
+                : known.epoch();
         from.connection.fetchTopology(
                 knownEpoch,
                 Math.max(timeoutNanos, settings.timeouts().attempt().toNanos()),
