@@ -77,6 +77,15 @@ class ClusterLevelTest {
     }
 
     @Test
+    void soIsAMigrationThatKeepsTheEpoch() {
+        cluster.level = 11;
+
+        bucket.put("k", "v");
+
+        assertThat(node.store.values("k")).containsExactly("v");
+    }
+
+    @Test
     void aTopologyThatWasOnItsWayHidesNoUpgrade() {
         int asked = node.topologiesAsked.get();
         node.tellsTopologyAfter = new CompletableFuture<>();
