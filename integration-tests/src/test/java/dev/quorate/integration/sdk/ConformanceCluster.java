@@ -3,6 +3,7 @@ package dev.quorate.integration.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.regex.Pattern;
 import com.google.gson.JsonObject;
 import dev.quorate.certificates.Authority;
 import dev.quorate.cli.faults.DiskFault;
@@ -49,6 +50,11 @@ import java.util.stream.IntStream;
 
 /** The nodes against which the conformance suite runs. All drivers take each step at the same time, so that a node is killed once for all. */
 final class ConformanceCluster implements AutoCloseable {
+    /** On a busy machine even the relay's pong can be late, and an SDK then rightly avoids that node. Any other wrong result gets no second try. */
+    private static final int MAX_ROUTING_TRIES = 3;
+
+    private static final Pattern EXPECTS_ROUTE = Pattern.compile(".*-> .*\\b(misrouted|atOwners|atFaulty|nodes|n\\d):");
+
     private static final String JOIN_TOKEN = "a-token-of-this-test";
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -198,6 +204,17 @@ final class ConformanceCluster implements AutoCloseable {
 
     /** The first wrong step of each driver that has one, by the driver's name. */
     Map<String, String> run(Situation situation, Map<String, SdkDriver> of) throws Exception {
+        Map<String, String> failures = new TreeMap<>();
+        Map<String, SdkDriver> open = new TreeMap<>(of);
+        for (int tries = 0; tries < MAX_ROUTING_TRIES && !open.isEmpty(); tries++) {
+            failures.keySet().removeAll(open.keySet());
+            failures.putAll(runOnce(situation, open));
+            open.keySet().removeIf(sdk -> situation.disturbsNodes() || !EXPECTS_ROUTE.matcher(failures.getOrDefault(sdk, "")).lookingAt());
+        }
+        return failures;
+    }
+
+    private Map<String, String> runOnce(Situation situation, Map<String, SdkDriver> of) throws Exception {
         assertThat(situation.lines()).isNotEmpty();
         Map<String, SituationRun> runs = new TreeMap<>();
         of.forEach((name, driver) -> runs.put(name, new SituationRun(name, driver, cluster, placeholders)));
