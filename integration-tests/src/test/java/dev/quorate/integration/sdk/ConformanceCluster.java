@@ -3,7 +3,6 @@ package dev.quorate.integration.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.regex.Pattern;
 import com.google.gson.JsonObject;
 import dev.quorate.certificates.Authority;
 import dev.quorate.cli.faults.DiskFault;
@@ -45,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -209,7 +209,11 @@ final class ConformanceCluster implements AutoCloseable {
         for (int tries = 0; tries < MAX_ROUTING_TRIES && !open.isEmpty(); tries++) {
             failures.keySet().removeAll(open.keySet());
             failures.putAll(runOnce(situation, open));
-            open.keySet().removeIf(sdk -> situation.disturbsNodes() || !EXPECTS_ROUTE.matcher(failures.getOrDefault(sdk, "")).lookingAt());
+            open.keySet()
+                    .removeIf(sdk -> situation.disturbsNodes()
+                            || !EXPECTS_ROUTE
+                                    .matcher(failures.getOrDefault(sdk, ""))
+                                    .lookingAt());
         }
         return failures;
     }
