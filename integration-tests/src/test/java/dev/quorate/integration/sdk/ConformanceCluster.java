@@ -95,6 +95,7 @@ final class ConformanceCluster implements AutoCloseable {
         cluster = Cluster.prepare(folder, plan());
         cluster.nodes().forEach(node -> node.install(classPath));
         startNodes();
+        placeholders.put("%EXPIRED", expiredCursor());
     }
 
     private static ClusterPlan plan() {

@@ -144,7 +144,7 @@ record Situation(String name, List<Line> lines) {
         return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
     }
 
-    /** Groups are the same in both releases, whereas their SDKs repeat writes differently. That release has no transactions. */
+    /** The SDKs of both releases repeat writes differently. Groups and transactions are the same in both, and need further buckets. */
     boolean meetsThePreviousRelease() {
         return (isQuickAndDirect() && !name.startsWith("Groups:") && !name.startsWith("Transactions:"))
                 || name.equals(REPEATED_WRITES);
