@@ -222,11 +222,7 @@ public final class RecordedWrite {
 
     private @Nullable Write storedPut(int node, Report report, CausalContext context) {
         Write acknowledged = null;
-        // The last offer of a sloppy put may be stored only within a later write that covers it.
-        List<Write> candidates = storedCopies().isEmpty() && !write.copies.isEmpty()
-                ? List.of(write.copies.get(write.copies.size() - 1))
-                : storedCopies();
-        for (Write copy : candidates) {
+        for (Write copy : storedCopies()) {
             Dot dot = dots.dotOf(copy);
             if (dot != null && context.covers(dot)) {
                 // A first attempt that a suspended node executes last replaces the later ones, and gives the answer.
@@ -255,8 +251,11 @@ public final class RecordedWrite {
         return null;
     }
 
+    /** The last offer of a sloppy put may be stored only within a later write that covers it. */
     private List<Write> storedCopies() {
-        return write.copies.stream().filter(copy -> !copy.onlyOffered).toList();
+        List<Write> shown =
+                write.copies.stream().filter(copy -> !copy.onlyOffered).toList();
+        return shown.isEmpty() && !write.copies.isEmpty() ? List.of(write.copies.get(write.copies.size() - 1)) : shown;
     }
 
     private void stored(Write copy, @Nullable Dot dot, int node, Report report) {
