@@ -6,6 +6,7 @@ import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.world.SimCluster;
+import dev.quorate.simulation.world.SimDisk;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Situation;
@@ -51,6 +52,7 @@ public final class WriteCall {
     private final Terms terms;
     private final long begunNanos;
     private final boolean belowLevel;
+    private final SimDisk firstDisk;
     private final SortedSet<Integer> asked = new TreeSet<>();
     private @Nullable SimProcess lastAsked;
     private long lastAttemptNanos;
@@ -67,6 +69,7 @@ public final class WriteCall {
         this.cluster = cluster;
         this.terms = terms;
         this.begunNanos = world.now();
+        this.firstDisk = cluster.machine(1).disk();
         this.belowLevel = !checks.witness(cluster).levels().allNodesAllow(Feature.OFFERS);
     }
 
@@ -76,7 +79,12 @@ public final class WriteCall {
     }
 
     private boolean isPromised() {
-        return !belowLevel && terms.kind() != Kind.OTHER && !hasChangedItsDatacenter();
+        return !belowLevel && terms.kind() != Kind.OTHER && !hasChangedItsDatacenter() && !hasLostTheOnlyDisk();
+    }
+
+    /** Nothing is left then of an earlier attempt, or of what has followed it. */
+    private boolean hasLostTheOnlyDisk() {
+        return attempts > 1 && cluster.machineCount() == 1 && cluster.machine(1).disk() != firstDisk;
     }
 
     /** The promise of a local quorum holds within one datacenter. */
