@@ -67,7 +67,7 @@ public final class ApiCalls {
                 .filter(process ->
                         !process.anyShard(shard -> shard.replica().node().time().isBehind()))
                 .toList();
-        call(sure, router -> router.get(get, TIMEOUT), answer -> {
+        call(sure.isEmpty() ? cluster.serving() : sure, router -> router.get(get, TIMEOUT), answer -> {
             unanswered.remove(place);
             then.accept(answer);
         });
