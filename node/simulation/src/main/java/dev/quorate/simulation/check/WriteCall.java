@@ -4,6 +4,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
+import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimDisk;
@@ -11,6 +12,7 @@ import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Situations;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -53,6 +55,9 @@ public final class WriteCall {
     private final long begunNanos;
     private final boolean belowLevel;
     private final SimDisk firstDisk;
+    /** The owners when each attempt was sent, by the latest ring and by that of the asked node. */
+    private final List<List<NodeId>> formerOwners = new ArrayList<>();
+
     private final SortedSet<Integer> asked = new TreeSet<>();
     private @Nullable SimProcess lastAsked;
     private long lastAttemptNanos;
@@ -69,6 +74,7 @@ public final class WriteCall {
         this.cluster = cluster;
         this.terms = terms;
         this.begunNanos = world.now();
+
         this.firstDisk = cluster.machine(1).disk();
         this.belowLevel = !checks.witness(cluster).levels().allNodesAllow(Feature.OFFERS);
     }
@@ -100,6 +106,12 @@ public final class WriteCall {
     /** The client sends an attempt to that machine now. */
     public void attempt(int node) {
         SimProcess process = cluster.process(node);
+        formerOwners.add(cluster.owners(terms.key()));
+        if (process != null && cluster.serving().contains(process)) {
+            LocalReplica replica = process.core().shards().get(0).replica();
+            formerOwners.add(
+                    replica.ownership().owners(terms.key(), replica.keyspace().hash(terms.key())));
+        }
         if (isPromised()) {
             cluster.reachability().update();
             if (lastAsked != null && lastAsked != cluster.process(lastAsked.machine()) && lastAsked.machine() != node) {
@@ -179,8 +191,7 @@ public final class WriteCall {
             return lackedMajority;
         }
         cluster.reachability().update();
-        return Stream.concat(
-                        asked.stream(), cluster.owners(terms.key()).stream().map(NodeId::number))
+        return Stream.concat(asked.stream(), allOwners().flatMap(List::stream).map(NodeId::number))
                 .anyMatch(machine -> !hadMajority(machine));
     }
 
@@ -189,10 +200,19 @@ public final class WriteCall {
         return 2 * (world.now() - lastAttemptNanos) >= terms.timeoutNanos();
     }
 
+    /** The slot may have moved during the call, or before it without the coordinator's knowledge. */
+    private Stream<List<NodeId>> allOwners() {
+        return Stream.concat(formerOwners.stream(), Stream.of(cluster.owners(terms.key())));
+    }
+
     private boolean hadMajority(int machine) {
+        return allOwners().allMatch(owners -> hadMajority(machine, owners));
+    }
+
+    private boolean hadMajority(int machine, List<NodeId> owners) {
         String datacenter =
                 cluster.deployment().datacenter(terms.localQuorum() && !asked.isEmpty() ? asked.first() : machine);
-        List<NodeId> counting = cluster.owners(terms.key()).stream()
+        List<NodeId> counting = owners.stream()
                 .filter(owner -> !terms.localQuorum()
                         || cluster.deployment().datacenter(owner.number()).equals(datacenter))
                 .toList();
