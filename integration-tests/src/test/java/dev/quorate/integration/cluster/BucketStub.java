@@ -59,13 +59,22 @@ public record BucketStub(ClusterNode node, String bucket, ByteString context, Wr
         return valuesOf(get(key, ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_ALL)));
     }
 
+    /** For a read that is meant to fail. The others outlast a busy machine. */
+    public GetResponse getOnce(String key) {
+        return getOnce(key, ReadOptions.newBuilder());
+    }
+
     private GetResponse get(String key, ReadOptions.Builder how) {
+        return Starvation.outlast(() -> getOnce(key, how));
+    }
+
+    private GetResponse getOnce(String key, ReadOptions.Builder how) {
         GetRequest request = GetRequest.newBuilder()
                 .setBucket(bucket)
                 .setKey(copyFromUtf8(key))
                 .setOptions(how)
                 .build();
-        return Starvation.outlast(() -> call(kv -> kv.get(request)));
+        return call(kv -> kv.get(request));
     }
 
     public Report put(String key, String value) {

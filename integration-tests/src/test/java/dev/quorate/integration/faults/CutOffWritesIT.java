@@ -74,6 +74,7 @@ final class CutOffWritesIT {
 
             for (Key key : atTheMinority) {
                 writeFirstValue(key);
+                awaitRefusedRead(key);
                 make(key, key.minority);
             }
             for (Key key : atTheMajority) {
@@ -172,6 +173,12 @@ final class CutOffWritesIT {
         }
     }
 
+    /** Each event loop notices the cut by itself, and a node's status shows only one. A write that went into the cut would have an unknown outcome. */
+    private static void awaitRefusedRead(Key key) {
+        Polls.sparingly("the minority refuses to read " + key.name)
+                .until(() -> REFUSED.equals(outcomeOf(() -> key.minority.getOnce(key.name))));
+    }
+
     /** It is strict, so that a majority of the owners has it. */
     private static void writeFirstValue(Key key) {
         BucketStub strict = key.majority.with(once(key.name + " first").setMode(Mode.MODE_STRICT));
@@ -190,7 +197,7 @@ final class CutOffWritesIT {
     private void make(Key key, BucketStub at) {
         String outcome = Repetitions.until(
                 key.name,
-                () -> outcomeOf(key, at.with(once(key.name))),
+                () -> outcomeOf(() -> key.of.write.make(at.with(once(key.name)), key.name)),
                 found -> found.equals(key.of.outcome) || !Starvation.explainsReason(found));
         if (!outcome.equals(key.of.outcome)) {
             wrongOutcomes.add("'%s' in %s at %s: %s"
@@ -198,9 +205,9 @@ final class CutOffWritesIT {
         }
     }
 
-    private static String outcomeOf(Key key, BucketStub at) {
+    private static String outcomeOf(Runnable call) {
         try {
-            key.of.write.make(at, key.name);
+            call.run();
             return OK;
         } catch (StatusRuntimeException failed) {
             return Starvation.reasonOf(failed);
