@@ -18,7 +18,7 @@ public final class FileShrinker {
 
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The file is replaced when its free pages exceed this plus four times its tables. Flushes alone free at most twice the tables. */
     private static final long TOLERATED_FREE_BYTES = 32L << 20;
@@ -101,7 +101,7 @@ public final class FileShrinker {
         if (stopped) {
             throw new CancellationException();
         }
-        LockSupport.parkNanos(Math.min(System.nanoTime() - workingSinceNanos, LONGEST_PAUSE_NANOS));
+        LockSupport.parkNanos(Math.min(System.nanoTime() - workingSinceNanos, MAX_PAUSE_NANOS));
         workingSinceNanos = System.nanoTime();
     }
 }

@@ -51,9 +51,9 @@ public final class SpaceKeeper implements MergeAdvisor {
     private static final long LIMITS_PERIOD_NANOS = 30 * SECOND_NANOS;
 
     /** For the first run of a node, which a start on a full disk may have to write. A small disk gives only this part of itself. */
-    private static final long LEAST_SPARE_BYTES = 1 << 20;
+    private static final long MIN_SPARE_BYTES = 1 << 20;
 
-    private static final int LEAST_SPARE_PART = 64;
+    private static final int MIN_SPARE_PART = 64;
 
     /** A node is idle if it has logged fewer batches than this in that time. */
     private static final int IDLE_BATCHES = 100;
@@ -383,7 +383,7 @@ public final class SpaceKeeper implements MergeAdvisor {
         SpareFile spare = room.spare();
         spare.measure();
         long wanted = Math.max(
-                Math.min(LEAST_SPARE_BYTES, disk.totalBytes() / LEAST_SPARE_PART),
+                Math.min(MIN_SPARE_BYTES, disk.totalBytes() / MIN_SPARE_PART),
                 spareBytes(
                         runs.root(), merger.policy().tableBytes(), spareForOrder(tables.sizes()), disk.totalBytes()));
         if (room.lacksSpare()) {
