@@ -16,6 +16,7 @@ import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.TransactionBuckets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -68,6 +69,18 @@ public final class AgreedRing {
             }
         }
         listeners.forEach(listener -> listener.accept(ring));
+    }
+
+    /** No node and no disk has a later ring than this version any more, so the nodes can only go on from there. */
+    void lostAllAfter(RingVersion version) {
+        known.keySet().removeIf(each -> each.compareTo(version) > 0);
+        latest = Objects.requireNonNull(known.get(known.lastKey()));
+        separators = latest.buckets().or(configured).separators();
+    }
+
+    /** The first ring. */
+    RingVersion first() {
+        return known.firstKey();
     }
 
     /** The listener is called when the first node adopts a later ring, before that node tells any other. */

@@ -3,6 +3,8 @@ package dev.quorate.simulation.world;
 import dev.quorate.core.NodeState;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.Storage;
@@ -11,6 +13,7 @@ import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -416,7 +419,18 @@ final class Faults {
                         other == machine || other.disk().table(Table.META).isEmpty());
         if (!last || ring.changes() == 0) {
             startOn(machine, new SimDisk(), fault);
+            if (deployment.bootstrapFiles()) {
+                ring.lostAllAfter(latestStoredRing());
+            }
         }
+    }
+
+    private RingVersion latestStoredRing() {
+        return ring.activeMachines().stream()
+                .flatMap(number -> room.machine(number).disk().ring().stream())
+                .map(RingState::version)
+                .max(Comparator.naturalOrder())
+                .orElse(ring.first());
     }
 
     /** The process ends, and the next one gets that disk. Data that only the former disk had is lost. */

@@ -7,11 +7,13 @@ import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.topology.RestoredRing;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,12 +56,20 @@ public final class SimDisk {
         return content;
     }
 
-    /** What a server rescues from this disk before it sets the data aside. */
-    List<StoredRecord> loneWrites() {
-        List<Storage.Entry> meta = table(Table.META).entrySet().stream()
+    private List<Storage.Entry> meta() {
+        return table(Table.META).entrySet().stream()
                 .map(entry -> new Storage.Entry(entry.getKey(), entry.getValue()))
                 .toList();
-        return LoneNote.in(meta).stream()
+    }
+
+    /** Empty until a node has adopted a ring after its first. */
+    Optional<RingState> ring() {
+        return RestoredRing.storedIn(meta());
+    }
+
+    /** What a server rescues from this disk before it sets the data aside. */
+    List<StoredRecord> loneWrites() {
+        return LoneNote.in(meta()).stream()
                 .flatMap(note -> table(Table.DATA).values().stream()
                         .map(new RecordCodec()::decode)
                         .flatMap(record -> Stream.ofNullable(note.writesIn(record))))
