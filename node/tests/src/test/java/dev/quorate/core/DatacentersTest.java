@@ -16,6 +16,7 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Member;
@@ -110,6 +111,21 @@ class DatacentersTest {
     }
 
     @Test
+    void aRepetitionInAnotherDatacenterDoesNotReportWhatHeldOnlyInTheFirst() {
+        cluster.pass(Duration.ofSeconds(1));
+        cluster.hold(message -> message.from().number() > 4 && message.to().number() <= 4);
+        answer(send(5, write("west", "other", LOCAL_QUORUM, Mode.STRICT, 1)));
+        assertThat(answer(put(1, LOCAL_QUORUM, Mode.STRICT, 1)).report().overwrite())
+                .isEqualTo(Overwrite.AT_ONCE);
+        cluster.pass(Duration.ofMillis(100));
+
+        var repetition = send(6, write("v", "id", LOCAL_QUORUM, Mode.STRICT, 2).withCallAge(200));
+
+        assertThat(answer(repetition).report().overwrite()).isEqualTo(Overwrite.UNKNOWN);
+        assertThat(values(get(6, LOCAL_QUORUM, Mode.STRICT))).containsExactlyInAnyOrder("v", "west");
+    }
+
+    @Test
     void isRefusedWhereTheKeyHasNoReplica() {
         assertThat(failure(get(9, LOCAL_QUORUM, Mode.SLOPPY)).details().get("cause"))
                 .contains("datacenter north");
@@ -151,22 +167,27 @@ class DatacentersTest {
     }
 
     private CompletableFuture<Result<ClientAnswer>> put(int node, Consistency level, Mode mode, int attempt) {
-        return ClientCalls.write(
-                cluster,
-                new NodeId(node),
-                new ClientWrite(
-                        "",
-                        Bytes.utf8("k"),
-                        Bytes.utf8("v"),
-                        Bytes.EMPTY,
-                        level,
-                        OptionalInt.empty(),
-                        OptionalInt.empty(),
-                        false,
-                        false,
-                        Bytes.utf8("id"),
-                        attempt,
-                        mode));
+        return send(node, write("v", "id", level, mode, attempt));
+    }
+
+    private CompletableFuture<Result<ClientAnswer>> send(int node, ClientWrite write) {
+        return ClientCalls.write(cluster, new NodeId(node), write);
+    }
+
+    private static ClientWrite write(String value, String id, Consistency level, Mode mode, int attempt) {
+        return new ClientWrite(
+                "",
+                Bytes.utf8("k"),
+                Bytes.utf8(value),
+                Bytes.EMPTY,
+                level,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                false,
+                Bytes.utf8(id),
+                attempt,
+                mode);
     }
 
     private CompletableFuture<Result<ClientAnswer>> get(int node, Consistency level, Mode mode) {

@@ -64,6 +64,9 @@ class OfferMistakesTest {
                 OfferWorld.COPIES),
         O14_A_THIRD_ATTEMPT_OVERLOOKS_THE_SECOND(
                 PARTITIONED::anAddIsNotAcknowledgedWhileACopyFromTheOtherSideMayFollow, PartitionedWritesTest.REFUSAL),
+        O14_A_FAR_OWNER_REPEATS_THE_VERDICT_OF_A_LOCAL_QUORUM(
+                () -> new DatacentersTest().aRepetitionInAnotherDatacenterDoesNotReportWhatHeldOnlyInTheFirst(),
+                "AT_ONCE"),
         O15_A_DELETE_IS_STORED_ALONE(
                 () -> PARTITIONED.aDeleteWithoutAMajorityIsRefused(BucketType.SIBLINGS, true),
                 PartitionedWritesTest.REFUSAL),

@@ -163,6 +163,23 @@ public sealed interface PeerRequest {
                     overwrites);
         }
 
+        /** The same request to an owner outside the write's local quorum, whose own datacenter may hold what the write has not replaced. */
+        public Replicate beyondQuorum() {
+            return new Replicate(
+                    key,
+                    object,
+                    cause,
+                    hintFor,
+                    expiresAtHybridTime,
+                    rowEpoch,
+                    moveAttempt,
+                    asOf,
+                    conditional,
+                    changedSeconds,
+                    call,
+                    false);
+        }
+
         /** The same request to a fallback of that owner. */
         public Replicate keptFor(NodeId owner) {
             return new Replicate(

@@ -514,7 +514,7 @@ final class WriteFanOut {
 
         private void askOwner(PeerRequest.Replicate request, Duration left, boolean deferred) {
             awaited = awaited.and(Awaited.OWNER);
-            node.peers().call(owner(), request, left, deferred, this);
+            node.peers().call(owner(), quorum.counts(index) ? request : request.beyondQuorum(), left, deferred, this);
         }
 
         @Override
