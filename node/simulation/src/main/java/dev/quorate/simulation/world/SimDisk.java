@@ -62,9 +62,9 @@ public final class SimDisk {
                 .toList();
     }
 
-    /** Empty until a node has adopted a ring after its first. */
+    /** Empty for a founder that still has the ring of its files. */
     Optional<RingState> ring() {
-        return RestoredRing.storedIn(meta());
+        return RestoredRing.storedIn(meta()).or(() -> Optional.ofNullable(admitted));
     }
 
     /** What a server rescues from this disk before it sets the data aside. */
