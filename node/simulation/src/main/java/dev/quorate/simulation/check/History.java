@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -564,9 +565,15 @@ public final class History {
     }
 
     /** An acknowledged write returned only its own context. */
-    public synchronized Answer ownContext(Write write, long returned) {
-        Answer answer =
-                new Answer(write.intent.client(), false, 0, write.invoked, returned, false, List.of(write), List.of());
+    public Answer ownContext(Write write, long returned) {
+        return ownContext(write, List.of(), returned);
+    }
+
+    /** @param copies further copies of the same call that the context stands for */
+    synchronized Answer ownContext(Write write, List<Write> copies, long returned) {
+        List<Write> values =
+                Stream.concat(Stream.of(write), copies.stream()).distinct().toList();
+        Answer answer = new Answer(write.intent.client(), false, 0, write.invoked, returned, false, values, List.of());
         write.key.answers.add(answer);
         write.key.lastSeen.put(write.intent.client(), answer.seen().writes);
         return answer;

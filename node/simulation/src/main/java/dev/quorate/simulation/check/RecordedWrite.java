@@ -17,6 +17,7 @@ import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Situations;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -202,11 +203,20 @@ public final class RecordedWrite {
                         write.invoked,
                         world.now(),
                         received.siblings().stream().map(dots::nameOf).toList())
-                : history.ownContext(acknowledged, world.now());
+                : history.ownContext(acknowledged, mayBeFound ? copiesIn(context) : List.of(), world.now());
         answer.partial = received.partial() || mayBeFound && !request.has(Trait.RETURNS_SIBLINGS);
         answer.outdated = own == null && !request.has(Trait.RETURNS_SIBLINGS);
         answer.covered = dots.covered(key, context);
         return new Acknowledgement(acknowledged.index, answer.seen());
+    }
+
+    /** A repetition gets a context of all copies that it finds. There are several if a node below the level has built one. */
+    private List<Write> copiesIn(CausalContext context) {
+        return storedCopies().stream()
+                .filter(copy -> Optional.ofNullable(dots.dotOf(copy))
+                        .filter(context::covers)
+                        .isPresent())
+                .toList();
     }
 
     private @Nullable Write storedDelete(int node, Report report, CausalContext context) {
