@@ -70,6 +70,22 @@ public record ClientTransaction(
         }
     }
 
+    /** The answer to a request whose start time is outside of the window, so that its outcome may have expired. */
+    public static Failure tooLate(long startMillis, long nowMillis, Duration window) {
+        return Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
+                .with(
+                        "cause",
+                        "the start_time of the transaction is " + Math.abs(nowMillis - startMillis) / 1000 + " s "
+                                + (nowMillis > startMillis ? "before" : "after")
+                                + " the cluster's time, and a transaction is decided only within " + window.toSeconds()
+                                + " s of it");
+    }
+
+    /** What it counts in the limits of a node: its keys. */
+    public int weight() {
+        return Math.max(1, Math.min(actions.size(), MAX_ACTIONS));
+    }
+
     /** Reads these keys, whose actions have no conditions. */
     public static ClientTransaction reading(List<KeyAction> actions) {
         return new ClientTransaction(actions, true, "", Bytes.EMPTY, 0);

@@ -19,7 +19,10 @@ public final class ClientQueue {
     /** Streams are read while less than this waits, so that the node sees pings and the age of operations. Beyond it, flow control stops the client. */
     static final long READ_AHEAD_BYTES = 4 << 20;
 
-    static final Duration SHORT_WAIT = Duration.ofMillis(50);
+    public static final Duration SHORT_WAIT = Duration.ofMillis(50);
+
+    /** One connection may always have so many keys in transactions: two of the largest, or as many small ones as plain operations. */
+    static final int MIN_TRANSACTION_KEYS = 256;
 
     /** A shorter wait is not taken off the timeout, which is no more precise. */
     private static final long NO_WAIT_NANOS = 1_000_000;
@@ -42,8 +45,10 @@ public final class ClientQueue {
 
     private final ClientTurns turns;
     private final Capacity capacity;
-    private final OperationWindow window;
-    private final BacklogTrend backlog = new BacklogTrend();
+    private final MeasuredWindow operations;
+    /** It counts keys. In one window with the other operations, a large transaction would hold up each get of its connection. */
+    private final MeasuredWindow transactions;
+
     private final ArrayDeque<WaitingCall> calls = new ArrayDeque<>(2);
     /** Calls that wait for earlier ones of their kind to end, in their order. The streams of the connection go on meanwhile. */
     private final ArrayDeque<WaitingCall> overtaken = new ArrayDeque<>(0);
@@ -53,16 +58,24 @@ public final class ClientQueue {
 
     private long waitingBytes;
     private boolean standing;
-    private long roundBeganNanos;
-    private long startingBeforeRoundNanos;
 
     Place place = Place.NONE;
 
     ClientQueue(ClientTurns turns, Capacity capacity) {
         this.turns = turns;
         this.capacity = capacity;
-        this.window = new OperationWindow(turns.defaultTimeout.dividedBy(4));
-        beginRound();
+        this.operations = new MeasuredWindow(OperationWindow.LEAST);
+        this.transactions = new MeasuredWindow(MIN_TRANSACTION_KEYS);
+    }
+
+    /**
+     * For how long an operation may wait for its start.
+     *
+     * @param standing whether another one has waited for too long since its queue was last empty
+     */
+    public static Duration maxWait(Duration timeout, boolean standing) {
+        Duration half = Duration.ofNanos(timeout.toNanos() / 2);
+        return standing && SHORT_WAIT.compareTo(half) < 0 ? SHORT_WAIT : half;
     }
 
     /** The time from which the wait of a request counts that is read now: the loop's previous look at its sockets. */
@@ -103,7 +116,8 @@ public final class ClientQueue {
         capacity.arrived(bytes);
         standing &= waitingBytes > 0;
         if (bytes < 0) {
-            backlog.left(waitingBytes);
+            operations.backlog.left(waitingBytes);
+            transactions.backlog.left(waitingBytes);
         }
     }
 
@@ -128,17 +142,25 @@ public final class ClientQueue {
 
     /** An operation for one key has started; {@link #ended} follows. Pages are not counted, since they may wait for long on purpose. */
     public void began() {
-        window.began();
+        operations.window.began(1);
     }
 
     public void ended(long tookNanos) {
-        if (window.ended(tookNanos)) {
-            long roundNanos = turns.clock.nanos() - roundBeganNanos;
-            int divisor = backlog.endRound() || standing ? SPARE_TIME_DIVISOR_IN_NEED : SPARE_TIME_DIVISOR;
-            window.endRound(turns.startingNanos() - startingBeforeRoundNanos < roundNanos / divisor);
-            beginRound();
-        }
-        wake();
+        operations.ended(1, tookNanos);
+    }
+
+    /** A transaction has started; {@link #transactionEnded} follows. */
+    public void transactionBegan(int keys) {
+        transactions.window.began(keys);
+    }
+
+    public void transactionEnded(int keys, long tookNanos) {
+        transactions.ended(keys, tookNanos);
+    }
+
+    /** Whether the next transaction has to wait, however many keys it has. */
+    public boolean holdsBackTransactions() {
+        return transactions.window.holdsBack();
     }
 
     /** Call when {@link WaitingCall#isHeldBack} may have become false. */
@@ -146,13 +168,9 @@ public final class ClientQueue {
         turns.wake(this);
     }
 
-    private void beginRound() {
-        roundBeganNanos = turns.clock.nanos();
-        startingBeforeRoundNanos = turns.startingNanos();
-    }
-
     void tick() {
-        window.tick();
+        operations.window.tick();
+        transactions.window.tick();
         long nowNanos = turns.clock.nanos();
         for (int left = alone.size(); left > 0; left--) {
             WaitingCall call = alone.remove();
@@ -229,7 +247,7 @@ public final class ClientQueue {
             call.refuseNext();
             return true;
         }
-        if (call.isHeldBack() || window.holdsBack()) {
+        if (call.isHeldBack() || operations.window.holdsBack()) {
             return false;
         }
         capacity.queueWaits.left(nowNanos, waitedNanos, false);
@@ -245,6 +263,34 @@ public final class ClientQueue {
     }
 
     private boolean isTooLong(long waitedNanos, Duration timeout) {
-        return waitedNanos > timeout.toNanos() / 2 || standing && waitedNanos > SHORT_WAIT.toNanos();
+        return waitedNanos > maxWait(timeout, standing).toNanos();
+    }
+
+    /** A window, with what the loop and this queue have done during its present round. */
+    private final class MeasuredWindow {
+        final OperationWindow window;
+        final BacklogTrend backlog = new BacklogTrend();
+        private long roundBeganNanos;
+        private long startingBeforeRoundNanos;
+
+        MeasuredWindow(int least) {
+            this.window = new OperationWindow(least, turns.defaultTimeout.dividedBy(4));
+            beginRound();
+        }
+
+        void ended(int weight, long tookNanos) {
+            if (window.ended(weight, tookNanos)) {
+                long roundNanos = turns.clock.nanos() - roundBeganNanos;
+                int divisor = backlog.endRound() || standing ? SPARE_TIME_DIVISOR_IN_NEED : SPARE_TIME_DIVISOR;
+                window.endRound(turns.startingNanos() - startingBeforeRoundNanos < roundNanos / divisor);
+                beginRound();
+            }
+            wake();
+        }
+
+        private void beginRound() {
+            roundBeganNanos = turns.clock.nanos();
+            startingBeforeRoundNanos = turns.startingNanos();
+        }
     }
 }

@@ -23,8 +23,9 @@ final class OperationWindow {
     /** A loop also seems to have time while it waits for a processor that other processes use, but seldom for so many rounds in a row. */
     private static final int CONVINCING_ROUNDS = 5;
 
+    private final int least;
     private final long longestNanos;
-    private int limit = LEAST;
+    private int limit;
     private int underWay;
 
     /** The average duration of operations that do not wait behind others of this connection. */
@@ -39,8 +40,13 @@ final class OperationWindow {
     private long sumNanos;
     private boolean wasFull;
 
-    /** @param longest operations that take longer on average are close to their timeout, so the limit shrinks whatever their base */
-    OperationWindow(Duration longest) {
+    /**
+     * @param least the lowest limit, in the weights of the operations
+     * @param longest operations that take longer on average are close to their timeout, so the limit shrinks whatever their base
+     */
+    OperationWindow(int least, Duration longest) {
+        this.least = least;
+        this.limit = least;
         this.longestNanos = longest.toNanos();
     }
 
@@ -50,25 +56,26 @@ final class OperationWindow {
         return underWay >= limit;
     }
 
-    void began() {
-        underWay++;
+    void began(int weight) {
+        underWay += weight;
     }
 
     /** Returns whether the round is complete; then {@link #endRound} follows. */
-    boolean ended(long tookNanos) {
-        Check.state(underWay > 0, "more operations of a connection ended than began");
-        underWay--;
+    boolean ended(int weight, long tookNanos) {
+        Check.state(underWay >= weight, "more operations of a connection ended than began");
+        underWay -= weight;
         endedSinceTick = true;
-        sumNanos += tookNanos;
-        return ++ended >= limit;
+        sumNanos += weight * tookNanos;
+        ended += weight;
+        return ended >= limit;
     }
 
     /** @param loopHadTime whether the loop spent little of the round on clients, so that the operations waited for disks or the network */
     void endRound(boolean loopHadTime) {
         long averageNanos = sumNanos / ended;
-        roundsWithTime = limit == LEAST && loopHadTime ? roundsWithTime + 1 : 0;
+        roundsWithTime = limit == least && loopHadTime ? roundsWithTime + 1 : 0;
         // If the base followed a delay that busy connections cause, they would raise each other's limits without end.
-        if (averageNanos < baseNanos || limit == LEAST && !wasFull || roundsWithTime >= CONVINCING_ROUNDS) {
+        if (averageNanos < baseNanos || limit == least && !wasFull || roundsWithTime >= CONVINCING_ROUNDS) {
             baseNanos = averageNanos;
         }
         double allowedNanos =
@@ -78,7 +85,7 @@ final class OperationWindow {
             // If the operations wait behind each other, their duration is proportional to the limit.
             double change = Math.max(0.5, Math.min(FACTOR, allowedNanos / Math.max(1, averageNanos)));
             // One quick round may be luck, and a limit that overshoots delays every other client for a round.
-            limit = Math.max(LEAST, (int) (limit * (change > 1 ? Math.sqrt(change) : change)));
+            limit = Math.max(least, (int) (limit * (change > 1 ? Math.sqrt(change) : change)));
         }
         ended = 0;
         sumNanos = 0;
@@ -88,7 +95,7 @@ final class OperationWindow {
     /** Call regularly while operations wait. Those that hang at a silent peer must not hold up the others until they time out. */
     void tick() {
         if (underWay >= limit && !endedSinceTick && !slow) {
-            limit += LEAST;
+            limit += least;
         }
         endedSinceTick = false;
     }

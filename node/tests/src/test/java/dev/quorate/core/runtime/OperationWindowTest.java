@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class OperationWindowTest {
     private static final Duration SLOW = Duration.ofMillis(40);
 
-    private final OperationWindow window = new OperationWindow(Duration.ofMillis(500));
+    private final OperationWindow window = new OperationWindow(OperationWindow.LEAST, Duration.ofMillis(500));
 
     @BeforeEach
     void learnTheBase() {
@@ -38,11 +38,11 @@ class OperationWindowTest {
     private int round(Duration each, boolean loopHadTime) {
         int limit = 0;
         while (!window.holdsBack()) {
-            window.began();
+            window.began(1);
             limit++;
         }
         for (int ended = 1; ended <= limit; ended++) {
-            assertThat(window.ended(each.toNanos())).isEqualTo(ended == limit);
+            assertThat(window.ended(1, each.toNanos())).isEqualTo(ended == limit);
         }
         window.endRound(loopHadTime);
         return limit;

@@ -65,6 +65,10 @@ public final class Admission implements ServerInterceptor {
             KvServiceGrpc.getMultiWriteMethod().getFullMethodName(),
             KvServiceGrpc.getTransactWriteMethod().getFullMethodName());
 
+    private static final Set<String> TRANSACTIONS = Set.of(
+            KvServiceGrpc.getTransactWriteMethod().getFullMethodName(),
+            KvServiceGrpc.getTransactGetMethod().getFullMethodName());
+
     /** The points in the life of a call at which the node may be too busy for it. */
     enum Stage {
         /** Its headers have arrived. */
@@ -339,7 +343,9 @@ public final class Admission implements ServerInterceptor {
 
         @Override
         public boolean isHeldBack() {
-            return client.hasEnough();
+            return client.hasEnough()
+                    || TRANSACTIONS.contains(call.getMethodDescriptor().getFullMethodName())
+                            && client.queue().holdsBackTransactions();
         }
 
         @Override

@@ -61,6 +61,15 @@ public final class ClientOperations {
         CompletionStage<Result<A>> start(@Nullable Duration timeout);
     }
 
+    /** It counts by its keys, in a window of its own. */
+    private record Transaction(Router router, ClientTransaction request)
+            implements Operation<ClientTransaction.TransactionAnswer> {
+        @Override
+        public CompletionStage<Result<ClientTransaction.TransactionAnswer>> start(@Nullable Duration timeout) {
+            return router.transact(request, timeout);
+        }
+    }
+
     private enum OperationKind {
         GET("get"),
         TOUCH("get"),
@@ -303,7 +312,7 @@ public final class ClientOperations {
                 transaction.reads() ? OperationKind.TRANSACT_GET : OperationKind.TRANSACT_WRITE,
                 actions.isEmpty() ? "" : actions.get(0).bucket(),
                 actions.isEmpty() ? null : actions.get(0).key(),
-                left -> router.transact(transaction, left),
+                new Transaction(router, transaction),
                 timeout,
                 requestBytes,
                 recipient);
@@ -447,7 +456,9 @@ public final class ClientOperations {
         }
 
         from.began(call.streamed());
-        if (!kind.isPage()) {
+        if (operation instanceof Transaction transaction) {
+            from.queue().transactionBegan(transaction.request.weight());
+        } else if (!kind.isPage()) {
             from.queue().began();
         }
         context.capacity().hold(requestBytes);
@@ -456,7 +467,7 @@ public final class ClientOperations {
         try {
             stage = operation.start(timeout);
         } catch (RuntimeException thrown) {
-            count(kind, ended(call, kind, startNanos, requestBytes), null);
+            count(kind, ended(call, kind, operation, startNanos, requestBytes), null);
             failures.increment();
             recipient.failed(context.defects().report(kind.logName, thrown));
             return;
@@ -470,7 +481,7 @@ public final class ClientOperations {
                         ? failed.failure().valueBytes()
                         : 0;
                 boolean waits = refusedBytes > 0 && kind.isGet() && isOverload(((Result.Failed<A>) result).failure());
-                long nanos = ended(call, kind, startNanos, requestBytes);
+                long nanos = ended(call, kind, operation, startNanos, requestBytes);
                 from.read(-read);
                 if (result instanceof Result.Answered<A> answered) {
                     from.answered(bytesOf(answered.answer()));
@@ -631,11 +642,14 @@ public final class ClientOperations {
     }
 
     /** Returns the duration. */
-    private long ended(CallContext call, OperationKind kind, long startNanos, long requestBytes) {
+    private long ended(
+            CallContext call, OperationKind kind, Operation<?> operation, long startNanos, long requestBytes) {
         long nanos = context.clock().nanos() - startNanos;
         context.capacity().hold(-requestBytes);
         call.connection().ended(call.streamed());
-        if (!kind.isPage()) {
+        if (operation instanceof Transaction transaction) {
+            call.connection().queue().transactionEnded(transaction.request.weight(), nanos);
+        } else if (!kind.isPage()) {
             call.connection().queue().ended(nanos);
         }
         return nanos;
