@@ -39,7 +39,7 @@ final class TransactWriteCall extends TransactionCall<List<ActionResult>> {
         return RequestKind.TRANSACT_WRITE;
     }
 
-    /** The start time keeps a node that resumes after a long pause from running the request again (transactions.md M9). */
+    /** The start time keeps a node that resumes after a long pause from running the request again (transactions.md M8). */
     @Override
     MessageLite request(AttemptExchange leaving) {
         leaving.attempt.allowForTransfer(transferMillis(leaving));

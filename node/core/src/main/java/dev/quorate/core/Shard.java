@@ -300,6 +300,11 @@ public final class Shard {
         return capacity.operations();
     }
 
+    /** What a node that stops waits for: also the steps with which its transactions free their keys (transactions.md M7). */
+    public int workInFlight() {
+        return operationsInFlight() + transactions.openSteps();
+    }
+
     public FitnessMonitor monitor() {
         return monitor;
     }

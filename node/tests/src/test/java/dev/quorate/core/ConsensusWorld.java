@@ -21,6 +21,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingEdit;
@@ -106,6 +107,10 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
     }
 
     ConsensusWorld(int owners, LifecycleConfig lifecycle) {
+        this(owners, lifecycle, Feature.LATEST_LEVEL);
+    }
+
+    ConsensusWorld(int owners, LifecycleConfig lifecycle, int level) {
         super(7);
         this.lifecycle = lifecycle;
         int majority = owners / 2 + 1;
@@ -123,7 +128,7 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
                 .withType(BucketType.LINEARIZABLE, FIRST_VERSION);
         List<Member> members = CoreNode.members(E);
         List<NodeId> row = members.stream().limit(owners).map(Member::id).toList();
-        committed = RingState.of(SlotTable.of(1, 0, members, List.of(row)));
+        committed = RingState.of(SlotTable.of(1, 0, members, List.of(row)), List.of(), level);
         members.forEach(member -> add(new Node(member.id())));
         lose(message -> parking.stream().anyMatch(which -> which.test(message)) && parked.add(message));
         // Until all have their full shares, and so agree on the order of the owners.

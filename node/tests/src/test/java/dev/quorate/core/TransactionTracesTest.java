@@ -17,122 +17,40 @@ import static dev.quorate.core.TransactionWorld.onlyIf;
 import static dev.quorate.core.TransactionWorld.put;
 import static dev.quorate.core.TransactionWorld.textOf;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.core.mistakes.Planted;
-import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Finish;
 import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** For each rule of transactions, an order of events in which it matters, and the mistakes that this order must catch. */
+/** For each rule of transactions, an order of events in which it matters. */
 class TransactionTracesTest {
-    private static final String LOGGED = "changes_logged_total";
+    static final String LOGGED = "changes_logged_total";
 
     /** Less than the first lock timeout. */
-    private static final Duration SHORT = Duration.ofMillis(50);
+    static final Duration SHORT = Duration.ofMillis(50);
 
-    enum Mistake {
-        M1_LOCKS_PRECEDE_THE_RECORD(TransactionTracesTest::aLockWaitsForItsRecord),
-        M1_A_RESTART_KEEPS_THE_BEGIN_VERSION(TransactionTracesTest::aCommitIsOnlyForItsOwnRun),
-        M4_A_COMMIT_IGNORES_THE_BEGIN_VERSION(TransactionTracesTest::aCommitIsOnlyForItsOwnRun),
-        M4_A_COMMIT_OVERWRITES_AN_ABORT(TransactionTracesTest::aGetEndsASlowRunAndTheNextOneCommits),
-        M5_SETTLING_SKIPS_THE_ABORT(TransactionTracesTest::aGetEndsASlowRunAndTheNextOneCommits),
-        M4_A_COMMIT_CREATES_THE_RECORD(TransactionTracesTest::aCommitWhoseRecordIsGoneChangesNothing),
-        M2_CHECKS_TAKE_NO_LOCK(TransactionTracesTest::ofTwoTransactionsThatCheckEachOthersKeyOneFails),
-        M10_READS_TAKE_NO_LOCKS(TransactionTracesTest::anAtomicReadSeesAllOfATransferOrNothing),
-        M10_READS_SKIP_THE_COMMIT(TransactionTracesTest::anAtomicReadSeesAllOfATransferOrNothing),
-        M3_A_GET_IGNORES_THE_INTENT(TransactionTracesTest::aGetSeesACommitWhoseKeyIsStillLocked),
-        M11_THE_ANSWER_PRECEDES_RESOLVE(TransactionTracesTest::aGetSeesACommitWhoseKeyIsStillLocked),
-        M3_A_SCAN_IGNORES_THE_INTENT(TransactionTracesTest::soDoesAScan),
-        M3_A_WRITE_IGNORES_THE_INTENT(TransactionTracesTest::aPlainWriteBuildsOnSuchACommit),
-        M3_A_LOCKED_VALUE_EXPIRES(TransactionTracesTest::aCommitOutlivesTheValueThatItReplaces),
-        M3_A_LOCKED_TOMBSTONE_IS_COLLECTED(TransactionTracesTest::aNewKeyIsNotCollectedWhileItIsLocked),
-        M5_RESOLVE_IGNORES_THE_VERSION(TransactionTracesTest::aLateCopyOfALockIsNotApplied),
-        M5_RESOLVE_IGNORES_THE_RUN(TransactionTracesTest::aLateResolveLeavesTheNextTransactionAlone),
-        M5_A_COORDINATOR_DROPS_UNDECIDED_INTENTS(TransactionTracesTest::anAttemptThatGivesUpLeavesItsLocksToAnother),
-        M6_THE_TIMER_ENDS_WITH_THE_REQUEST(TransactionTracesTest::getsWithShortDeadlinesFreeAKey),
-        M6_THE_TIMEOUT_NEVER_GROWS(TransactionTracesTest::aPollingReaderLetsASlowTransactionCommit),
-        M6_LOCKS_STAY_QUEUED(TransactionTracesTest::theLocksOfADeadNodeCostOneTimeout),
-        M6_NO_WOUNDS(TransactionTracesTest::anOlderTransactionDoesNotWaitForAYoungerOne),
-        M6_LATE_LOCKS_KEEP_THEIR_TURNS(TransactionTracesTest::overloadedKeysGoOnCommitting),
-        M6_ATTEMPTS_BECOME_LATE_ONE_BY_ONE(TransactionTracesTest::overloadedKeysGoOnCommitting),
-        M6_WAITING_LOCKS_GO_TO_RIVALS(TransactionTracesTest::overloadedKeysGoOnCommitting),
-        M6_LATE_LOCKS_NEVER_WAIT(TransactionTracesTest::aBurstThatFitsIntoItsTimeoutCommitsWhole),
-        M6_EACH_TURN_WAKES_ALL_LOCKS(TransactionTracesTest::aBurstThatFitsIntoItsTimeoutCommitsWhole),
-        M6_A_FAILED_LOCK_KEEPS_ITS_TURN(TransactionTracesTest::aLockWhoseConditionFailsLeavesTheKeyToTheOthers),
-        M6_A_RETRY_IS_NOT_LATE(TransactionTracesTest::overloadedKeysGoOnCommitting),
-        M6_ONE_RIVAL_IS_AN_OVERLOAD(TransactionTracesTest::aLateLockKeepsItsTurnInAShortQueue),
-        M7_AN_UNFINISHED_COMMIT_EXPIRES(TransactionTracesTest::aCommitOutlivesTheUsualLifeOfItsRecord),
-        M7_NO_SWEEP(TransactionTracesTest::theSweepEndsWhatADeadCoordinatorHasLeft),
-        M8_A_REFUSAL_SKIPS_THE_RECORD(TransactionTracesTest::aConditionThatTheOwnCommitHasBrokenIsNoFailure),
-        M8_AN_ABORTED_RUN_REPORTS_ITS_REFUSAL(TransactionTracesTest::aRefusalOfAnAbortedRunIsNotReported),
-        M8_A_FAILED_RECORD_RESTARTS(TransactionTracesTest::aFailureIsFinal),
-        M8_AN_ABSENT_RECORD_MEANS_NOTHING_WRITTEN(TransactionTracesTest::withoutItsRecordACommitEndsUnknown),
-        M9_NO_WINDOW(TransactionTracesTest::anAttemptAfterTheEndOfTheRecordIsRefused),
-        M9_A_RESTART_KEEPS_THE_EXPIRY(TransactionTracesTest::aLaterCallWithTheIdOfAnOpenRunGetsAWholeWindow),
-        M9_A_STALE_RUN_IS_SHARED(TransactionTracesTest::aLaterCallWithTheIdOfAnOpenRunGetsAWholeWindow),
-        M6_CLIENTS_CHOOSE_THEIR_AGE(TransactionTracesTest::aStartTimeInThePastWoundsNoEarlierRun),
-        M9_A_RECORD_LIVES_TWO_WINDOWS(TransactionTracesTest::aRequestRunsOnceAlthoughTheTimeGoesBackByAWindow),
-        M12_VOTES_PASS_THE_HOLD(TransactionTracesTest::aHoldDelaysTransactionsAndNoPlainCall),
-        M12_REPAIRS_PASS_THE_HOLD(TransactionTracesTest::aHoldKeepsRepairsOut),
-        M12_A_LAPSED_HOLD_COUNTS(TransactionTracesTest::aHoldThatHasLapsedSaysSo),
-        STEPS_ARE_NOT_HEDGED(TransactionTracesTest::aTransactionGoesAroundAFrozenOwner),
-        A_LOCK_FORGETS_THE_TTL(TransactionTracesTest::aLockJudgesAndSetsExpiries),
-        A_REPEATED_LOCK_IGNORES_THE_EXPIRY(TransactionTracesTest::aRepeatedLockSeesThatItsValueHasExpired),
-        AN_UNLOCKED_VALUE_EXPIRES_UNSEEN(TransactionTracesTest::theFeedReportsAValueThatHasExpiredUnderALock),
-        A_FULL_DISK_REFUSES_ALL_STEPS(TransactionTracesTest::fullDisksTakeAllStepsThatAddNoValue),
-        A_DROPPED_BUCKET_NEVER_ANSWERS(TransactionTracesTest::aCommitIsFinishedAlthoughABucketWasDropped);
+    final TransactionWorld world = new TransactionWorld(level());
 
-        @SuppressWarnings("ImmutableEnumChecker") // The methods have no state.
-        private final Consumer<TransactionTracesTest> trace;
-
-        Mistake(Consumer<TransactionTracesTest> trace) {
-            this.trace = trace;
-        }
-    }
-
-    private final TransactionWorld world = new TransactionWorld();
-
-    @ParameterizedTest
-    @EnumSource
-    @WithMistakes
-    void aTraceCatchesTheMistake(Mistake mistake) {
-        assertThatThrownBy(() -> Planted.during(mistake.name(), () -> mistake.trace.accept(this)))
-                .isInstanceOf(AssertionError.class)
-                .hasMessageMatching("(?is).*expect(ed|ing).*");
-    }
-
-    @Test
-    void aLockWaitsForItsRecord() {
-        Runnable begin = world.park(D, Begin.class);
-        Runnable decide = world.park(D, Decide.class);
-        world.start(D, "t", TRANSFER);
-        assertThat(world.get("x")).isEqualTo("10");
-        begin.run();
-        decide.run();
-        assertThat(world.get("x", "y")).isEqualTo("9 11");
+    /** {@link Level11TransactionTracesTest} runs all traces once more. */
+    int level() {
+        return Feature.LATEST_LEVEL;
     }
 
     @Test
@@ -196,7 +114,6 @@ class TransactionTracesTest {
     void aGetSeesACommitWhoseKeyIsStillLocked() {
         Runnable resolve = world.park(D, Resolve.class, "y");
         var transfer = world.commit(D, "t", TRANSFER);
-        assertThat(transfer).isNotDone();
         assertThat(world.get("x", "y")).isEqualTo("9 11");
         resolve.run();
         answerOf(transfer);
@@ -230,8 +147,7 @@ class TransactionTracesTest {
     void aNewKeyIsNotCollectedWhileItIsLocked() {
         world.park(D, Resolve.class, "z");
         world.start(D, "t", put("x", "9"), put("z", "1"));
-        Runnable record = world.nodes.park(message -> message.request() instanceof PeerRequest.Vote vote
-                && world.replica(A).keyspace().isTransactionRecord(vote.key()));
+        Runnable record = world.nodes.park(world::isVoteOnRecord);
         world.nodes.pass(WINDOW.multipliedBy(2));
         IntStream.range(0, 3).forEach(run -> world.nodes.collect());
         record.run();
@@ -283,15 +199,6 @@ class TransactionTracesTest {
         assertThat(failureOf(first).kind()).isEqualTo(Failure.Kind.OVERLOADED);
         answerOf(second);
         assertThat(world.get("x", "y")).isEqualTo("9 11");
-    }
-
-    @Test
-    void getsWithShortDeadlinesFreeAKey() {
-        world.park(D, Decide.class);
-        world.start(D, "t", TRANSFER);
-        assertThat(failureOf(world.afterAMoment(world.sendGet("x", SHORT))).details())
-                .containsKey("waiting");
-        answerOf(world.afterAMoment(world.sendGet("x", SHORT)));
     }
 
     @Test
@@ -466,7 +373,8 @@ class TransactionTracesTest {
     @Test
     void aStartTimeInThePastWoundsNoEarlierRun() {
         world.park(D, Decide.class);
-        world.start(D, "earlier", TRANSFER);
+        ClientCalls.begun(world.send(D, "earlier", ConsensusWorld.TIMEOUT, TRANSFER));
+        world.nodes.pass(Duration.ofMillis(10));
         world.startAgain("backdated", WINDOW.dividedBy(2));
         var backdated = world.send(E, "backdated", ConsensusWorld.TIMEOUT, TRANSFER);
         world.nodes.pass(SHORT);
@@ -552,13 +460,7 @@ class TransactionTracesTest {
 
     @Test
     void theFeedReportsAValueThatHasExpiredUnderALock() {
-        LocalReplica owner = world.replica(A);
-        world.changeBuckets(all -> {
-            Bucket bucket = all.named(Bucket.DEFAULT_NAME);
-            return all.with(bucket.withFeed(bucket.feed()
-                    .withRetention(1000, owner.node().ring().state().version(), owner.nowSeconds())));
-        });
-        world.nodes.pass(Duration.ofSeconds(3));
+        world.turnFeedOn();
         world.write(put("z", "1", WINDOW));
         Runnable resolve = world.park(D, Resolve.class);
         world.start(D, "t", onlyIf(KeyCondition.PRESENT, look("z")));

@@ -3,10 +3,13 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
@@ -19,7 +22,10 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,19 +55,29 @@ final class TransactionWorld {
     private static final Duration MOMENT = Duration.ofMillis(600);
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    final ConsensusWorld nodes = new ConsensusWorld(
-            3,
-            new LifecycleConfig(
-                    WINDOW.multipliedBy(2),
-                    Duration.ofHours(1),
-                    SECOND,
-                    Duration.ofSeconds(8),
-                    Duration.ofDays(1),
-                    SECOND.multipliedBy(2)));
-
+    final ConsensusWorld nodes;
     private final Map<String, Long> startMillisById = new HashMap<>();
+    private @Nullable Key lastRecord;
 
     TransactionWorld() {
+        this(Feature.LATEST_LEVEL);
+    }
+
+    TransactionWorld(int level) {
+        nodes = new ConsensusWorld(
+                3,
+                new LifecycleConfig(
+                        WINDOW.multipliedBy(2),
+                        Duration.ofHours(1),
+                        SECOND,
+                        Duration.ofSeconds(8),
+                        Duration.ofDays(1),
+                        SECOND.multipliedBy(2)),
+                level);
+        nodes.refuse(message -> {
+            lastRecord = isVoteOnRecord(message) ? ((PeerRequest.Vote) message.request()).key() : lastRecord;
+            return false;
+        });
         write(put("x", "10"));
         write(put("y", "10"));
     }
@@ -133,9 +149,13 @@ final class TransactionWorld {
     }
 
     CompletableFuture<Result<ClientAnswer>> sendGet(String key, Duration timeout) {
+        return sendGet(ConsensusWorld.A, key, timeout);
+    }
+
+    CompletableFuture<Result<ClientAnswer>> sendGet(int node, String key, Duration timeout) {
         ClientGet get = new ClientGet(
                 "", Bytes.utf8(key), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null, null);
-        return nodes.router(ConsensusWorld.A).get(get, timeout).toCompletableFuture();
+        return nodes.router(node).get(get, timeout).toCompletableFuture();
     }
 
     /** The values, with spaces between them, and a dash for an absent key. */
@@ -154,9 +174,18 @@ final class TransactionWorld {
     }
 
     List<String> scan() {
-        var page = nodes.router(ConsensusWorld.A)
-                .scan(ConsensusWorld.scanOf(Consistency.DEFAULT, Bytes.EMPTY), ConsensusWorld.TIMEOUT);
-        return answerOf(afterAMoment(page.toCompletableFuture())).keys().stream()
+        var page = afterAMoment(sendScan(ConsensusWorld.A));
+        return textsOf(Result.of(answerOf(page)));
+    }
+
+    CompletableFuture<Result<ClientScan.ScanAnswer>> sendScan(int node) {
+        return nodes.router(node)
+                .scan(ConsensusWorld.scanOf(Consistency.DEFAULT, Bytes.EMPTY), ConsensusWorld.TIMEOUT)
+                .toCompletableFuture();
+    }
+
+    static List<String> textsOf(Result<ClientScan.ScanAnswer> page) {
+        return answerOf(CompletableFuture.completedFuture(page)).keys().stream()
                 .map(key -> key.siblings().get(0).value().utf8())
                 .toList();
     }
@@ -223,6 +252,43 @@ final class TransactionWorld {
                 .buckets()
                 .or(replica(ConsensusWorld.A).keyspace().buckets());
         nodes.change(edit -> edit.buckets(change.apply(now)), 1, 2, 3, 4, 5);
+    }
+
+    /** Only these nodes learn of it. */
+    void raiseLevel(int... informed) {
+        nodes.change(edit -> edit.level(Feature.LATEST_LEVEL), informed);
+    }
+
+    /** The later attempts of a request then have a run of their own. */
+    void changeRing() {
+        nodes.change(edit -> edit, 1, 2, 3, 4, 5);
+    }
+
+    void turnFeedOn() {
+        LocalReplica owner = replica(ConsensusWorld.A);
+        changeBuckets(all -> {
+            Bucket bucket = all.named(Bucket.DEFAULT_NAME);
+            return all.with(bucket.withFeed(bucket.feed()
+                    .withRetention(1000, owner.node().ring().state().version(), owner.nowSeconds())));
+        });
+        nodes.pass(Duration.ofSeconds(3));
+    }
+
+    /** Lets the first owner judge the expiry of the record on which the owners have voted last. */
+    void touchRecord() {
+        PeerRequest step = new PeerRequest.TakeStep(
+                Objects.requireNonNull(lastRecord), new TransactionStep.Finish(1, true), PeerRequest.Keyed.ANY_ROW);
+        nodes.router(ConsensusWorld.A).onPeerRequest(new NodeId(ConsensusWorld.E), step, AGE, reply -> {});
+        nodes.pass(MOMENT);
+    }
+
+    Duration wallTime() {
+        return Duration.ofMillis(replica(ConsensusWorld.A).lifetimes().nowMillis());
+    }
+
+    boolean isVoteOnRecord(SimMessage message) {
+        return message.request() instanceof PeerRequest.Vote vote
+                && replica(ConsensusWorld.A).keyspace().isTransactionRecord(vote.key());
     }
 
     LocalReplica replica(int node) {

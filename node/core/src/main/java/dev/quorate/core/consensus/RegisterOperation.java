@@ -41,6 +41,11 @@ public sealed interface RegisterOperation {
         return true;
     }
 
+    /** Whether it only wants a term, for an operation that follows. */
+    default boolean preparesAhead() {
+        return this instanceof ApplyStep take && take.step instanceof TransactionStep.Prepare;
+    }
+
     /** Whether a full disk refuses it. */
     default boolean addsValue() {
         return false;

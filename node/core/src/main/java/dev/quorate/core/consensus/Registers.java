@@ -225,7 +225,7 @@ public final class Registers {
             metrics.requests.add(result == null ? 0 : 1);
             done.accept(result);
         });
-        confirm(key, hash, timeout, confirmed -> first.complete(answerOf(read, confirmed)));
+        confirm(key, hash, timeout, confirmed -> first.complete(answerOf(key, read, confirmed)));
     }
 
     /** Asks whether a majority has voted for this node's state (consensus.md P6). {@code done} receives null if not. */
@@ -256,12 +256,12 @@ public final class Registers {
 
     /** The answer to a read after {@link #confirm}; null if it needs an accept. */
     @Nullable
-    Result<Chosen> answerOf(RegisterOperation.ReadValue read, @Nullable Result<Chosen> confirmed) {
+    Result<Chosen> answerOf(Key key, RegisterOperation.ReadValue read, @Nullable Result<Chosen> confirmed) {
         if (!(confirmed instanceof Result.Answered<Chosen> chosen)) {
             return confirmed;
         }
         long timeMillis = chosen.answer().timeMillis();
-        RegisterState state = transitions.unchangedBy(read, chosen.answer().state(), timeMillis);
+        RegisterState state = transitions.unchangedBy(key, read, chosen.answer().state(), timeMillis);
         return state == null
                 ? null
                 : Result.of(new Chosen(state, chosen.answer().report(), timeMillis));

@@ -15,6 +15,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.TermBase;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.StoredRecord;
@@ -141,7 +142,7 @@ final class RequestBatch {
         registers.confirm(key, hash, patience, confirmed -> {
             for (QueuedRequest request : requests) {
                 Result<Chosen> result =
-                        registers.answerOf((RegisterOperation.ReadValue) request.operation(), confirmed);
+                        registers.answerOf(key, (RegisterOperation.ReadValue) request.operation(), confirmed);
                 if (result != null) {
                     request.answer(result);
                 }
@@ -166,13 +167,22 @@ final class RequestBatch {
             long last = registers.terms.take(hash);
             boolean hasNumbers = last != 0 && last % Ballots.TERM_LENGTH + requests.size() < Ballots.TERM_LENGTH;
             // The prepare is skipped only while no other coordinator has reached this record (consensus.md P5).
-            boolean keepsTerm = own.accepted() == last && own.promised() <= last;
-            if (hasNumbers && keepsTerm && beganWithPresentMembers(last)) {
+            boolean keepsTerm = own.accepted() == last && own.promised() <= last || own.equals(new Ballots(last, 0));
+            if (hasNumbers && keepsTerm && !onlyPrepares() && beganWithPresentMembers(last)) {
                 propose(held, RegisterState.of(object), last);
             } else {
                 prepare(held, own);
             }
         });
+    }
+
+    private boolean onlyPrepares() {
+        for (QueuedRequest request : requests) {
+            if (!request.operation().preparesAhead()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** A member that has gone, or has lost its disk, may have given out higher versions than an older term has (consensus.md P14). */
@@ -238,6 +248,10 @@ final class RequestBatch {
         long term = below + Ballots.TERM_LENGTH;
         PeerRequest.Vote vote = vote(Ballots.promise(term), own.accepted());
         run(Round.RoundKind.PREPARE, term, vote, held, round -> {
+            if (onlyPrepares()) {
+                preparedAhead(term, round);
+                return;
+            }
             RegisterState latest = round.latestState();
             withRecord(now -> {
                 if (Ballots.of(now == null ? null : now.object()).highest() > term) {
@@ -247,6 +261,16 @@ final class RequestBatch {
                 }
             });
         });
+    }
+
+    /** The next batch continues from this node's record. So it may use the term only if no voter has a state (transactions.md M9). */
+    private void preparedAhead(long term, Round round) {
+        if (!round.hasFoundState()) {
+            registers.terms.keep(hash, term);
+        }
+        Result<Chosen> prepared = Result.of(new Chosen(RegisterState.NOTHING, round.report(), 0));
+        requests.forEach(request -> request.answer(prepared));
+        ended.run();
     }
 
     /** Applies the requests, unless the state includes them already (consensus.md P8). They take the numbers after {@code last}. */
@@ -286,7 +310,7 @@ final class RequestBatch {
                 continue;
             }
             long nowMillis = local.lifetimes().nowMillis();
-            RegisterState current = registers.transitions.afterExpiry(state, nowMillis);
+            RegisterState current = registers.transitions.afterExpiry(key, state, nowMillis);
             Failure objection = current == state
                     ? null
                     : local.clockGate()
@@ -312,7 +336,7 @@ final class RequestBatch {
 
     private void accept(@Nullable StoredRecord held, RegisterState state, long ballot, List<PlannedAnswer> answers) {
         run(
-                Round.RoundKind.ACCEPT,
+                isTransient(state) ? Round.RoundKind.ACCEPT_BY_MAJORITY : Round.RoundKind.ACCEPT,
                 ballot,
                 vote(state.acceptedAt(ballot), PeerRequest.Vote.BALLOTS_ONLY),
                 held,
@@ -320,6 +344,13 @@ final class RequestBatch {
                     registers.terms.keep(hash, ballot);
                     answer(answers, round.report());
                 });
+    }
+
+    /** Whether a step of its transaction will soon replace the state: it has an intent, or is an unfinished commit (transactions.md M11). */
+    private boolean isTransient(RegisterState state) {
+        boolean unsettled = state.intent() != null
+                || state.isPresent() && !state.expires() && local.keyspace().isTransactionRecord(key);
+        return unsettled && node.ring().state().allows(Feature.COMMIT_IN_TWO_ROUNDS);
     }
 
     private void answer(List<PlannedAnswer> answers, Report report) {

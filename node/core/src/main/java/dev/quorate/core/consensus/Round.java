@@ -24,14 +24,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One exchange of votes. The coordinator votes first, and asks the others while its log syncs. The round is won with a majority that includes the
- * coordinator (consensus.md P4). An accept goes to all owners, deferred beyond a majority. A read or prepare goes to a majority, and to the rest if
+ * coordinator (consensus.md P4). An accept goes to all owners, deferred beyond a majority. Any other round goes to a majority, and to the rest if
  * one of those is slow or does not agree. Confined to the event loop.
  */
 final class Round {
     enum RoundKind {
         READ,
         PREPARE,
-        ACCEPT
+        ACCEPT,
+        /** For a state that the other owners can do without, since another one follows. */
+        ACCEPT_BY_MAJORITY
     }
 
     private final Registers registers;
@@ -176,7 +178,7 @@ final class Round {
             case READ -> before.confirm(ballot);
             // An equal term does not count, so only one coordinator wins it (consensus.md P2).
             case PREPARE -> before.highest() < ballot;
-            case ACCEPT -> before.highest() <= ballot;
+            case ACCEPT, ACCEPT_BY_MAJORITY -> before.highest() <= ballot;
         };
     }
 
@@ -270,6 +272,11 @@ final class Round {
     /** The highest ballot of the owners that did not agree. */
     long highestHeard() {
         return highestHeard;
+    }
+
+    /** Whether any voter had accepted a state. */
+    boolean hasFoundState() {
+        return latestBallot != 0;
     }
 
     /** The state with the highest ballot among the votes. Valid while {@code ended} runs. */

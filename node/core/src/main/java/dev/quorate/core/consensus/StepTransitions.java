@@ -3,31 +3,20 @@ package dev.quorate.core.consensus;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.operation.TransactionRecord;
-import dev.quorate.core.operation.TransactionRecord.RunOutcome;
-import dev.quorate.core.operation.TransactionRecord.RunStatus;
 import dev.quorate.core.operation.TransactionStep;
-import dev.quorate.core.operation.TransactionStep.Begin;
-import dev.quorate.core.operation.TransactionStep.Decide;
-import dev.quorate.core.operation.TransactionStep.Finish;
 import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Resolve;
-import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.RegisterState;
-import dev.quorate.core.version.Sibling;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Computes what a step of a transaction makes of a state, as {@link Transitions} does for plain operations. Confined to the event loop. */
 final class StepTransitions {
-    private final LocalReplica local;
     private final Transitions plain;
+    private final RecordTransitions records;
 
-    StepTransitions(LocalReplica local, Transitions plain) {
-        this.local = local;
+    StepTransitions(Transitions plain, RecordTransitions records) {
         this.plain = plain;
+        this.records = records;
     }
 
     /** Not for a lock that has to wait. */
@@ -41,71 +30,7 @@ final class StepTransitions {
         if (step instanceof Resolve resolve) {
             return Result.of(resolve(resolve, state));
         }
-        TransactionRecord record = TransactionRecord.in(state);
-        if (step instanceof Begin begin) {
-            return begin(begin, record, state, version, nowMillis);
-        }
-        TransactionRecord next =
-                step instanceof Decide decide ? decided(decide, record) : finished((Finish) step, record);
-        return Result.of(next == null ? state : stored(next, state, version));
-    }
-
-    private Result<RegisterState> begin(
-            Begin begin, @Nullable TransactionRecord record, RegisterState state, long version, long nowMillis) {
-        long windowMillis = local.lifetimes().config().transactionWindow().toMillis();
-        if (record != null && !restarts(begin, record, windowMillis)) {
-            return Result.of(state);
-        }
-        // The record of such a request may be gone, although it has committed (transactions.md M9).
-        long ageMillis = nowMillis - begin.startMillis();
-        if (Math.abs(ageMillis) > windowMillis) {
-            return Result.failed(Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
-                    .with(
-                            "cause",
-                            "the start_time of the transaction is " + Math.abs(ageMillis) / 1000 + " s "
-                                    + (ageMillis > 0 ? "before" : "after")
-                                    + " the cluster's time, and a transaction begins only within " + windowMillis / 1000
-                                    + " s of it"));
-        }
-        // The start time also decides conflicts, so a client cannot date it back.
-        TransactionRecord pending = record == null
-                ? new TransactionRecord(
-                        version, Math.max(begin.startMillis(), nowMillis), 0, begin.digest(), RunOutcome.PENDING)
-                : new TransactionRecord(
-                        version,
-                        Math.max(begin.startMillis(), record.startMillis()),
-                        record.restarts() + 1,
-                        record.digest(),
-                        RunOutcome.PENDING);
-        return Result.of(stored(pending, state, version));
-    }
-
-    /** A pending run of a much earlier call is not shared, since its record could expire while this call is still repeated. */
-    private static boolean restarts(Begin begin, TransactionRecord record, long windowMillis) {
-        boolean isStale =
-                record.status() == RunStatus.PENDING && begin.startMillis() - record.startMillis() > windowMillis;
-        return (record.status() == RunStatus.ABORTED || isStale)
-                && record.digest().equals(begin.digest());
-    }
-
-    /** Null if the record stays as it is: a run is decided once (transactions.md M4). */
-    private static @Nullable TransactionRecord decided(Decide decide, @Nullable TransactionRecord record) {
-        return record != null && record.begin() == decide.begin() && record.status() == RunStatus.PENDING
-                ? record.with(decide.outcome())
-                : null;
-    }
-
-    private static @Nullable TransactionRecord finished(Finish finish, @Nullable TransactionRecord record) {
-        return record != null && record.begin() == finish.begin() && record.isUnfinished()
-                ? record.with(RunOutcome.committed(List.of(), record.outcome().results()))
-                : null;
-    }
-
-    private RegisterState stored(TransactionRecord record, RegisterState before, long version) {
-        long lifeMillis = local.lifetimes().config().transactionRecordLife().toMillis();
-        long expiryMillis = record.isUnfinished() ? ExpiryTimes.NEVER : record.startMillis() + lifeMillis;
-        return plain.replaced(
-                before, Sibling.Content.VALUE, record.encoded(), expiryMillis, version, RegisterState.NO_WRITER);
+        return records.apply(step, state, version, nowMillis);
     }
 
     private Result<RegisterState> lock(Key key, Lock lock, RegisterState state, long version, long nowMillis) {
@@ -114,7 +39,8 @@ final class StepTransitions {
                     .with("condition", lock.condition().text())
                     .with("version", state.presentVersion()));
         }
-        Intent intent = new Intent(lock.run(), lock.timeoutMillis(), version, null);
+        Intent intent = new Intent(
+                lock.run(), lock.startMillis(), lock.isNamed() ? nowMillis : 0, lock.timeoutMillis(), version, null);
         if (lock.write() == null) {
             return Result.of(state.with(intent));
         }

@@ -2,6 +2,7 @@ package dev.quorate.core.consensus;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Decimal;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
@@ -24,23 +25,32 @@ final class Transitions {
 
     private final LocalReplica local;
     private final ValueCompression compression;
+    private final RecordTransitions records;
     private final StepTransitions steps;
 
     Transitions(LocalReplica local, ValueCompression compression) {
         this.local = local;
         this.compression = compression;
-        this.steps = new StepTransitions(local, this);
+        this.records = new RecordTransitions(local, this);
+        this.steps = new StepTransitions(this, records);
     }
 
     /** The state itself, unless its value has expired by then. A locked value does not end (transactions.md M3). */
-    RegisterState afterExpiry(RegisterState state, long nowMillis) {
-        return state.intent() == null && state.expires() && state.expiryMillis() <= nowMillis ? state.expired() : state;
+    RegisterState afterExpiry(Key key, RegisterState state, long nowMillis) {
+        if (!hasExpired(state, nowMillis)) {
+            return state;
+        }
+        return local.keyspace().isTransactionRecord(key) ? records.expired(state) : state.expired();
+    }
+
+    private static boolean hasExpired(RegisterState state, long nowMillis) {
+        return state.intent() == null && state.expires() && state.expiryMillis() <= nowMillis;
     }
 
     /** What a read answers if the state is chosen; null if the read has to change it, by an expiry or a touch (consensus.md P10). */
     @Nullable
-    RegisterState unchangedBy(RegisterOperation.ReadValue read, RegisterState state, long nowMillis) {
-        RegisterState current = afterExpiry(state, nowMillis);
+    RegisterState unchangedBy(Key key, RegisterOperation.ReadValue read, RegisterState state, long nowMillis) {
+        RegisterState current = afterExpiry(key, state, nowMillis);
         boolean expires = current != state;
         return expires || touched(current, read.touchMillis(), nowMillis) != current ? null : current;
     }

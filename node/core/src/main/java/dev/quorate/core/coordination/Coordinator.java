@@ -36,7 +36,6 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.OwnNode;
@@ -596,8 +595,8 @@ public final class Coordinator {
         if (!ownsOrRefuses(take, hash, answer)) {
             return;
         }
-        boolean ofKey = take.step() instanceof TransactionStep.Lock || take.step() instanceof TransactionStep.Resolve;
-        if (!registers.serves(take.key()) || ofKey == local.keyspace().isTransactionRecord(take.key())) {
+        if (!registers.serves(take.key())
+                || take.step().isOfKey() == local.keyspace().isTransactionRecord(take.key())) {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
         } else {
             registers.stepHere(

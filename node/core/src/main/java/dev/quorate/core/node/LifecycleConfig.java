@@ -76,9 +76,14 @@ public record LifecycleConfig(
                 most);
     }
 
-    /** A transaction begins only so close to its start time: five minutes by default (transactions.md M9). */
+    /** A transaction gets an outcome only so close to its start time: five minutes by default (transactions.md M8). */
     public Duration transactionWindow() {
         return ripening.dividedBy(2);
+    }
+
+    /** Both are Unix times. */
+    public boolean isInTransactionWindow(long startMillis, long nowMillis) {
+        return Math.abs(nowMillis - startMillis) <= transactionWindow().toMillis();
     }
 
     /** From the start of a transaction to the expiry of its record. Clocks would have to differ by two windows to let a request run twice. */

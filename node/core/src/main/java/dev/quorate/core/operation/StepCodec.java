@@ -10,15 +10,17 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.TransactionRecord.RunOutcome;
 import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
+import dev.quorate.core.operation.TransactionStep.Done;
 import dev.quorate.core.operation.TransactionStep.Finish;
 import dev.quorate.core.operation.TransactionStep.KeyWrite;
 import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Locked;
+import dev.quorate.core.operation.TransactionStep.Prepare;
 import dev.quorate.core.operation.TransactionStep.Recorded;
 import dev.quorate.core.operation.TransactionStep.Resolve;
-import dev.quorate.core.operation.TransactionStep.Resolved;
 import dev.quorate.core.operation.TransactionStep.StepAnswer;
 import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.Sibling;
@@ -34,48 +36,55 @@ public final class StepCodec {
     private static final int DECIDE = 2;
     private static final int RESOLVE = 3;
     private static final int FINISH = 4;
+    private static final int PREPARE = 5;
+    private static final int DECIDE_NAMED = 6;
+    private static final int FINISH_NAMED = 7;
 
-    private static final int RESOLVED = 0;
+    private static final int DONE = 0;
     private static final int ABSENT = 1;
     private static final int RECORDED = 2;
     private static final int LOCKED = 3;
+    private static final int TOO_LATE = 4;
 
     private StepCodec() {}
 
     public static Bytes encode(TransactionStep step) {
         ByteWriter out = new ByteWriter(64);
-        if (step instanceof Begin begin) {
+        if (step instanceof Prepare prepare) {
+            out.varint(PREPARE);
+            write(out, prepare.addsValue());
+        } else if (step instanceof Begin begin) {
             out.varint(BEGIN);
             out.varint(begin.startMillis());
-            out.fixed64(begin.digest().high());
-            out.fixed64(begin.digest().low());
+            write(out, begin.digest());
             write(out, begin.addsValue());
         } else if (step instanceof Lock lock) {
             out.varint(LOCK);
             write(out, lock);
         } else if (step instanceof Decide decide) {
-            out.varint(DECIDE);
-            out.varint(decide.begin());
-            decide.outcome().writeTo(out);
+            write(out, decide);
         } else if (step instanceof Resolve resolve) {
             out.varint(RESOLVE);
             write(out, resolve.run());
             out.varint(resolve.version());
         } else {
-            out.varint(FINISH);
-            out.varint(((Finish) step).begin());
+            out.varint(step.isNamed() ? FINISH_NAMED : FINISH);
+            out.varint(((Finish) step).number());
         }
         return out.bytes();
     }
 
     public static TransactionStep step(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
-        TransactionStep step = switch (in.intBetween(BEGIN, FINISH, "kind of a step")) {
-            case BEGIN -> new Begin(number(in), new KeyHash(in.fixed64(), in.fixed64()), flag(in));
+        TransactionStep step = switch (in.intBetween(BEGIN, FINISH_NAMED, "kind of a step")) {
+            case PREPARE -> new Prepare(flag(in));
+            case BEGIN -> new Begin(number(in), digest(in), flag(in));
             case LOCK -> lock(in);
-            case DECIDE -> new Decide(number(in), TransactionRecord.RunOutcome.read(in));
+            case DECIDE -> new Decide(number(in), null, 0, RunOutcome.read(in));
+            case DECIDE_NAMED -> new Decide(runNumber(in), digest(in), number(in), RunOutcome.read(in));
             case RESOLVE -> new Resolve(run(in), number(in));
-            default -> new Finish(number(in));
+            case FINISH -> new Finish(number(in), false);
+            default -> new Finish(number(in), true);
         };
         in.end();
         return step;
@@ -92,30 +101,45 @@ public final class StepCodec {
                 write(out, locked.read());
             }
         } else if (answer instanceof Recorded recorded) {
-            out.varint(recorded.record() == null ? ABSENT : RECORDED);
+            out.varint(recorded.record() == null ? ABSENT : recorded.tooLate() ? TOO_LATE : RECORDED);
             if (recorded.record() != null) {
                 recorded.record().writeTo(out);
             }
         } else {
-            out.varint(RESOLVED);
+            out.varint(DONE);
         }
         return out.bytes();
     }
 
     public static StepAnswer answer(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
-        StepAnswer answer = switch (in.intBetween(RESOLVED, LOCKED, "kind of an answer")) {
-            case RESOLVED -> Resolved.INSTANCE;
-            case ABSENT -> new Recorded(null);
-            case RECORDED -> new Recorded(TransactionRecord.read(in));
+        StepAnswer answer = switch (in.intBetween(DONE, TOO_LATE, "kind of an answer")) {
+            case DONE -> Done.INSTANCE;
+            case ABSENT -> new Recorded(null, false);
+            case RECORDED -> new Recorded(TransactionRecord.read(in), false);
+            case TOO_LATE -> new Recorded(TransactionRecord.read(in), true);
             default -> new Locked(number(in), result(in), flag(in) ? read(in) : null);
         };
         in.end();
         return answer;
     }
 
+    private static void write(ByteWriter out, Decide decide) {
+        KeyHash digest = decide.digest();
+        out.varint(digest == null ? DECIDE : DECIDE_NAMED);
+        out.varint(decide.number());
+        if (digest != null) {
+            write(out, digest);
+            out.varint(decide.startMillis());
+        }
+        decide.outcome().writeTo(out);
+    }
+
     private static void write(ByteWriter out, Lock lock) {
         write(out, lock.run());
+        if (lock.isNamed()) {
+            out.varint(lock.startMillis());
+        }
         out.varint(lock.timeoutMillis());
         out.varint(lock.lateMillis());
         out.varint(lock.condition().version());
@@ -135,8 +159,10 @@ public final class StepCodec {
     }
 
     private static Lock lock(ByteReader in) {
+        Intent.Run run = run(in);
         return new Lock(
-                run(in),
+                run,
+                run.isNamed() ? number(in) : run.begunMillis(),
                 in.intBetween(1, Integer.MAX_VALUE, "lock timeout"),
                 number(in),
                 new KeyCondition(in.varint()),
@@ -188,12 +214,36 @@ public final class StepCodec {
 
     private static void write(ByteWriter out, Intent.Run run) {
         write(out, run.record());
-        out.varint(run.begin());
-        out.varint(run.startMillis());
+        KeyHash digest = run.digest();
+        if (digest == null) {
+            out.varint(run.number());
+            out.varint(run.begunMillis());
+        } else {
+            out.varint(0);
+            out.varint(run.number());
+            write(out, digest);
+        }
     }
 
     private static Intent.Run run(ByteReader in) {
-        return new Intent.Run(key(in), in.between(1, Long.MAX_VALUE, "begin version"), number(in));
+        Key record = key(in);
+        long begin = number(in);
+        return begin == 0
+                ? Intent.Run.named(record, runNumber(in), digest(in))
+                : Intent.Run.begun(record, begin, number(in));
+    }
+
+    static long runNumber(ByteReader in) {
+        return in.between(1, Long.MAX_VALUE, "number of a run");
+    }
+
+    static void write(ByteWriter out, KeyHash digest) {
+        out.fixed64(digest.high());
+        out.fixed64(digest.low());
+    }
+
+    static KeyHash digest(ByteReader in) {
+        return new KeyHash(in.fixed64(), in.fixed64());
     }
 
     static void write(ByteWriter out, Key key) {

@@ -15,20 +15,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of the register that decides a transaction (transactions.md M1).
+ * The value of the register that decides a transaction (transactions.md M4).
  *
- * <pre>varint begin | varint start | varint restarts | 16 bytes of digest | outcome</pre>
+ * <pre>
+ * record       u8 0 | varint closed | u8 0 without a run, 1 before a begun one, 2 before a named one | run
+ * of level 11  run
+ * run          varint number | varint start | varint restarts | 16 bytes of digest | outcome
+ * </pre>
  *
- * @param begin the version with which the record last became pending, which names its present run
- * @param startMillis of the request, in Unix time
- * @param restarts how many earlier runs were aborted
- * @param digest of the actions
+ * @param closed no run up to this number will get an outcome any more; 0 in a record of level 11 (M13)
+ * @param run the one that has committed or failed; null if none has, or its outcome has expired. A record of level 11 always has its latest run
  */
-public record TransactionRecord(long begin, long startMillis, int restarts, KeyHash digest, RunOutcome outcome) {
+public record TransactionRecord(long closed, @Nullable RecordedRun run) {
     private static final int MAX_TEXT_BYTES = 1 << 16;
+    private static final int NO_RUN = 0;
+    private static final int BEGUN_RUN = 1;
+    private static final int NAMED_RUN = 2;
 
     /** Stored as the ordinal: only append new ones. */
     public enum RunStatus {
+        /** Only at level 11. */
         PENDING,
         /** This run will never commit. The request may begin another one. */
         ABORTED,
@@ -112,6 +118,60 @@ public record TransactionRecord(long begin, long startMillis, int restarts, KeyH
         }
     }
 
+    /**
+     * @param startMillis from which the life of the outcome counts, in Unix time
+     * @param restarts how many earlier runs were aborted; only nodes of level 11 read it
+     * @param digest of the actions
+     */
+    public record RecordedRun(
+            long number, boolean named, long startMillis, int restarts, KeyHash digest, RunOutcome outcome) {
+        public RecordedRun with(RunOutcome other) {
+            return new RecordedRun(number, named, startMillis, restarts, digest, other);
+        }
+
+        /** @param record the key of its record */
+        public Intent.Run name(Key record) {
+            return named ? Intent.Run.named(record, number, digest) : Intent.Run.begun(record, number, startMillis);
+        }
+
+        /** Whether every attempt of the request gets this outcome. */
+        public boolean isFinal() {
+            return outcome.status == RunStatus.COMMITTED || outcome.status == RunStatus.FAILED;
+        }
+
+        /** Whether an intent may still depend on this commit, so that the record must not expire (transactions.md M7). */
+        public boolean isUnfinished() {
+            return !outcome.unresolved.isEmpty();
+        }
+
+        /** The version of the intent that this run's commit applies to the key; 0 if none does. */
+        public long versionToApply(Intent.Run of, Key key) {
+            return outcome.unresolved.stream()
+                    .filter(locked -> locked.key.equals(key) && of.equals(name(of.record())))
+                    .mapToLong(LockedKey::version)
+                    .findFirst()
+                    .orElse(0);
+        }
+
+        private void writeTo(ByteWriter out) {
+            out.varint(number);
+            out.varint(startMillis);
+            out.varint(restarts);
+            StepCodec.write(out, digest);
+            outcome.writeTo(out);
+        }
+
+        private static RecordedRun read(ByteReader in, long number, boolean named) {
+            return new RecordedRun(
+                    number,
+                    named,
+                    in.between(0, Long.MAX_VALUE, "start time"),
+                    in.intBetween(0, Integer.MAX_VALUE, "restarts"),
+                    StepCodec.digest(in),
+                    RunOutcome.read(in));
+        }
+    }
+
     /** Null if the register is absent. */
     public static @Nullable TransactionRecord in(RegisterState state) {
         if (!state.isPresent()) {
@@ -123,31 +183,14 @@ public record TransactionRecord(long begin, long startMillis, int restarts, KeyH
         return record;
     }
 
-    public RunStatus status() {
-        return outcome.status;
+    /** Whether only {@link TransactionStep.Begin} has opened its runs, and no named run has met it. */
+    public boolean isOfLevel11() {
+        return closed == 0;
     }
 
-    public TransactionRecord with(RunOutcome other) {
-        return new TransactionRecord(begin, startMillis, restarts, digest, other);
-    }
-
-    /** Whether an intent may still depend on this commit, so that the record must not expire (transactions.md M7). */
-    public boolean isUnfinished() {
-        return !outcome.unresolved.isEmpty();
-    }
-
-    /** The version of the intent that this run's commit applies to the key; 0 if none does. */
-    public long versionToApply(Intent.Run run, Key key) {
-        return outcome.unresolved.stream()
-                .filter(locked -> run.begin() == begin && locked.key.equals(key))
-                .mapToLong(LockedKey::version)
-                .findFirst()
-                .orElse(0);
-    }
-
-    /** @param key of this record */
-    public Intent.Run run(Key key) {
-        return new Intent.Run(key, begin, startMillis);
+    /** The run that has committed or failed; null if there is none. */
+    public @Nullable RecordedRun finalRun() {
+        return run != null && run.isFinal() ? run : null;
     }
 
     public Bytes encoded() {
@@ -157,20 +200,24 @@ public record TransactionRecord(long begin, long startMillis, int restarts, KeyH
     }
 
     void writeTo(ByteWriter out) {
-        out.varint(begin);
-        out.varint(startMillis);
-        out.varint(restarts);
-        out.fixed64(digest.high());
-        out.fixed64(digest.low());
-        outcome.writeTo(out);
+        if (!isOfLevel11()) {
+            out.varint(0);
+            out.varint(closed);
+            out.varint(run == null ? NO_RUN : run.named ? NAMED_RUN : BEGUN_RUN);
+        }
+        if (run != null) {
+            run.writeTo(out);
+        }
     }
 
     static TransactionRecord read(ByteReader in) {
+        long begin = in.between(0, Long.MAX_VALUE, "begin version");
+        if (begin != 0) {
+            return new TransactionRecord(0, RecordedRun.read(in, begin, false));
+        }
+        long closed = StepCodec.runNumber(in);
+        int form = in.intBetween(NO_RUN, NAMED_RUN, "kind of a run");
         return new TransactionRecord(
-                in.between(1, Long.MAX_VALUE, "begin version"),
-                in.between(0, Long.MAX_VALUE, "start time"),
-                in.intBetween(0, Integer.MAX_VALUE, "restarts"),
-                new KeyHash(in.fixed64(), in.fixed64()),
-                RunOutcome.read(in));
+                closed, form == NO_RUN ? null : RecordedRun.read(in, StepCodec.runNumber(in), form == NAMED_RUN));
     }
 }

@@ -25,12 +25,30 @@ public sealed interface TransactionStep {
         return this instanceof Decide || this instanceof Resolve || this instanceof Finish;
     }
 
-    /** Makes the record pending if it is absent or aborted. */
+    /** Whether only nodes of level 12 know it. */
+    default boolean isNamed() {
+        return this instanceof Prepare
+                || this instanceof Lock lock && lock.run.isNamed()
+                || this instanceof Decide decide && decide.digest != null
+                || this instanceof Resolve resolve && resolve.run.isNamed()
+                || this instanceof Finish finish && finish.named;
+    }
+
+    /** Whether its register is a key of the transaction, and not the record. */
+    default boolean isOfKey() {
+        return this instanceof Lock || this instanceof Resolve;
+    }
+
+    /** Wins a term of the record for the {@link Decide} that follows, and stores no state (transactions.md M9). */
+    record Prepare(boolean addsValue) implements TransactionStep {}
+
+    /** Makes the record pending if it is absent or aborted. Only for level 11 (transactions.md M13). */
     record Begin(long startMillis, KeyHash digest, boolean addsValue) implements TransactionStep {}
 
     /**
      * Checks the condition, and stores an intent.
      *
+     * @param startMillis of the attempt, in Unix time
      * @param lateMillis from this Unix time on, the lock leaves its turn to those that have more of their time left (transactions.md M6)
      * @param write null if the key is only checked or read
      * @param addsValue whether any action of the transaction puts or increments
@@ -38,22 +56,42 @@ public sealed interface TransactionStep {
      */
     record Lock(
             Intent.Run run,
+            long startMillis,
             int timeoutMillis,
             long lateMillis,
             KeyCondition condition,
             @Nullable KeyWrite write,
             boolean addsValue,
             boolean reads)
-            implements TransactionStep {}
+            implements TransactionStep {
+        public Intent.Age age() {
+            return new Intent.Age(startMillis, run);
+        }
+    }
 
-    /** Gives the record this outcome, if it is pending with that begin version. */
-    record Decide(long begin, TransactionRecord.RunOutcome outcome) implements TransactionStep {}
+    /**
+     * Closes a run, and gives it this outcome if it was open and no other run has one (transactions.md M4).
+     *
+     * @param digest null for a begun run, which only changes its own pending record
+     * @param startMillis of the request, in Unix time; 0 for a begun run
+     */
+    record Decide(long number, @Nullable KeyHash digest, long startMillis, TransactionRecord.RunOutcome outcome)
+            implements TransactionStep {
+        public static Decide of(Intent.Run run, long startMillis, TransactionRecord.RunOutcome outcome) {
+            return new Decide(run.number(), run.digest(), run.isNamed() ? startMillis : 0, outcome);
+        }
+
+        /** For whoever settles a run. */
+        public static Decide abort(Intent.Run run) {
+            return of(run, 0, TransactionRecord.RunOutcome.ABORTED);
+        }
+    }
 
     /** Applies the intent of that run if it has this version, and drops it otherwise. */
     record Resolve(Intent.Run run, long version) implements TransactionStep {}
 
     /** Lets a committed record expire. */
-    record Finish(long begin) implements TransactionStep {}
+    record Finish(long number, boolean named) implements TransactionStep {}
 
     /** The fields of a {@link WriteCommand} that an action can have. */
     record KeyWrite(
@@ -109,8 +147,13 @@ public sealed interface TransactionStep {
     /** What a register answers. */
     sealed interface StepAnswer {}
 
-    /** To the steps on a record: what it holds afterwards; null if it is absent. */
-    record Recorded(@Nullable TransactionRecord record) implements StepAnswer {}
+    /**
+     * To {@link Begin}, {@link Decide} and {@link Finish}.
+     *
+     * @param record what it holds afterwards; null if it is absent
+     * @param tooLate whether the request's start time is so far from now that its outcome may have expired (transactions.md M8)
+     */
+    record Recorded(@Nullable TransactionRecord record, boolean tooLate) implements StepAnswer {}
 
     /**
      * To {@link Lock}.
@@ -121,8 +164,8 @@ public sealed interface TransactionStep {
      */
     record Locked(long version, ActionResult result, GetCommand.@Nullable GetAnswer read) implements StepAnswer {}
 
-    /** To {@link Resolve}: the key has no intent of that run. */
-    record Resolved() implements StepAnswer {
-        public static final Resolved INSTANCE = new Resolved();
+    /** To {@link Prepare}; and to {@link Resolve}, after which the key has no intent of that run. */
+    record Done() implements StepAnswer {
+        public static final Done INSTANCE = new Done();
     }
 }

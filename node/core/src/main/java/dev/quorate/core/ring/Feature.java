@@ -11,7 +11,9 @@ public enum Feature {
     /** A write that removes what its caller has not named needs the records of a majority, and {@code if_absent} those of R owners. */
     MAJORITY_REMOVALS(12),
     /** A counter keeps the number of a put apart from its increments. */
-    COUNTER_BASES(12);
+    COUNTER_BASES(12),
+    /** A transaction locks its keys before it has a record, and is answered when that is chosen. */
+    COMMIT_IN_TWO_ROUNDS(12);
 
     /** The lowest level at which this release runs, which is the highest of the previous release. */
     public static final int OLDEST_LEVEL = 11;

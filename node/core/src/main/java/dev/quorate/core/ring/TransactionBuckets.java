@@ -33,10 +33,14 @@ public final class TransactionBuckets {
     /** Ascending by N; empty if the cluster has used a reserved id, and so has no transactions (rules.md U8). */
     public static List<Bucket> of(RingState ring) {
         int widest = takenIn(ring.buckets()).isEmpty() ? ring.table().width() : 0;
-        long generation = Math.min(ring.version().generation(), Bucket.MAX_FIRST_VERSION >> GENERATION_SHIFT);
         return IntStream.rangeClosed(1, widest)
-                .mapToObj(n -> bucket(n, generation << GENERATION_SHIFT))
+                .mapToObj(n -> bucket(n, firstVersion(ring.version().generation())))
                 .toList();
+    }
+
+    /** Of all these buckets in that generation of the ring. */
+    public static long firstVersion(long generation) {
+        return Math.min(generation, Bucket.MAX_FIRST_VERSION >> GENERATION_SHIFT) << GENERATION_SHIFT;
     }
 
     /** Whether {@link #of} may give different buckets for two rings that have the same buckets. */

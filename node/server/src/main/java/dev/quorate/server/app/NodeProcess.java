@@ -601,7 +601,7 @@ public final class NodeProcess implements AutoCloseable {
         }
         runOnLoop(health::stops);
         runOnLoop(core::drain);
-        int unfinished = awaitZero(index -> core.shards().get(index).operationsInFlight(), DRAIN_LIMIT);
+        int unfinished = awaitZero(index -> core.shards().get(index).workInFlight(), DRAIN_LIMIT);
         if (unfinished > 0) {
             LOG.warn(
                     "the node stops before {} operations were complete; their clients do not know the outcome",

@@ -1,8 +1,11 @@
 package dev.quorate.simulation.check;
 
+import dev.quorate.core.operation.TransactionRecord;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.TransactionBuckets;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.simulation.world.AgreedRing;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimMessage;
@@ -71,6 +74,21 @@ final class UpgradeWitness {
         if (ofOffers && !ring.latest().allows(Feature.OFFERS)) {
             violated(message.from() + " sent " + request + " below the level of offers");
         }
+        if (isOfTwoRoundCommit(request) && !ring.latest().allows(Feature.COMMIT_IN_TWO_ROUNDS)) {
+            violated(message.from() + " sent " + request + " below the level of the commit in two rounds");
+        }
+    }
+
+    /** A step on this node's own shard is no message, but the votes for its state are. */
+    private static boolean isOfTwoRoundCommit(PeerRequest request) {
+        if (!(request instanceof PeerRequest.Vote vote)) {
+            return request instanceof PeerRequest.TakeStep take && take.step().isNamed();
+        }
+        RegisterState state = RegisterState.of(vote.object());
+        TransactionRecord record =
+                TransactionBuckets.isReserved(vote.key().bucketId()) ? TransactionRecord.in(state) : null;
+        return record != null && !record.isOfLevel11()
+                || state.intent() != null && state.intent().run().isNamed();
     }
 
     void committing(int machine) {

@@ -64,6 +64,15 @@ public final class DeploymentGenerator {
                 base.first().withDeployment(deployment).withFaults(faults).withChanges(changes)));
     }
 
+    /** The plan itself, or by that chance with a rolling upgrade. A voter that loses its disk may forget the level, so such plans get none. */
+    static Plan sometimesUpgrading(Plan plan, double chance) {
+        boolean mayUpgrade =
+                plan.clusters().size() == 1 && PlanGenerator.AMNESIA.stream().noneMatch(plan.first()::has);
+        return mayUpgrade && SimRandom.fork(plan.seed(), "upgrade", 0).chance(chance)
+                ? new DeploymentGenerator(plan).upgrading()
+                : plan;
+    }
+
     /** Adds nothing but a rolling upgrade from the previous release. */
     Plan upgrading() {
         Deployment usual = base.first().deployment();

@@ -22,6 +22,7 @@ public final class FeedPlans {
     private static final Duration CHAOS = Duration.ofSeconds(6);
     private static final Tuning TUNING = PlanBuilder.tuning(1 << 20, 1000, Duration.ofSeconds(3));
     private static final int RETENTION_SECONDS = 20;
+    private static final double UPGRADES = 0.2;
 
     private final long seed;
     private final SimRandom random;
@@ -49,7 +50,9 @@ public final class FeedPlans {
             case 2 -> plans.linked();
             case 3 -> plans.shortLogs();
             case 4 -> plans.withFeeds(plans.withFaults(TUNING), FeedSchedule.LATE_FEED, RETENTION_SECONDS);
-            default -> plans.withFeeds(plans.withFaults(TUNING), FeedSchedule.AWAKE, RETENTION_SECONDS);
+            default ->
+                DeploymentGenerator.sometimesUpgrading(
+                        plans.withFeeds(plans.withFaults(TUNING), FeedSchedule.AWAKE, RETENTION_SECONDS), UPGRADES);
         };
     }
 

@@ -48,6 +48,7 @@ public final class SnapshotPlans {
 
     private static final Duration CHAOS_AFTER_RESTORE = Duration.ofSeconds(2);
     private static final int RETENTION_SECONDS = 4;
+    private static final double UPGRADES = 0.15;
     private static final List<BucketType> MERGING =
             List.of(BucketType.SIBLINGS, BucketType.LATEST, BucketType.COUNTER, BucketType.SET);
 
@@ -92,7 +93,10 @@ public final class SnapshotPlans {
     }
 
     public static Plan plan(long seed, int mostLoops) {
-        return plan(seed, SnapshotScene.values()[Math.floorMod(seed, SnapshotScene.values().length)], mostLoops);
+        SnapshotScene scene = SnapshotScene.values()[Math.floorMod(seed, SnapshotScene.values().length)];
+        Plan plan = plan(seed, scene, mostLoops);
+        // The level rises only while all members answer.
+        return scene == SnapshotScene.VACANCY ? plan : DeploymentGenerator.sometimesUpgrading(plan, UPGRADES);
     }
 
     public static Plan plan(long seed, SnapshotScene scene, int mostLoops) {

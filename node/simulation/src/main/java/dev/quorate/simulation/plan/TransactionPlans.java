@@ -1,20 +1,20 @@
 package dev.quorate.simulation.plan;
 
-import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.workload.BankWorkload;
 import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.workload.RestoredRun;
 import dev.quorate.simulation.workload.SnapshotWorkload;
 import dev.quorate.simulation.workload.TransactionWorkload;
 import dev.quorate.simulation.workload.Workload;
-import dev.quorate.simulation.world.ClusterSpec;
-import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Makes the plans of {@code kvctl sim transactions}. They take clusters and faults from the simulations of linearizable keys and of snapshots. */
 public final class TransactionPlans {
+    /** The share of the plans that begin at level 11, among those that may. */
+    private static final double UPGRADES = 0.3;
+
     private TransactionPlans() {}
 
     /** With even seeds, processes have several event loops. */
@@ -33,13 +33,13 @@ public final class TransactionPlans {
     private static Plan withAllFaults(long seed, int mostLoops, SimRandom random) {
         Plan usual = RegisterPlans.faults(seed, mostLoops, random);
         long chaosNanos = usual.first().setup().chaosNanos();
-        Plan plan = atLatestLevel(usual)
+        Plan plan = DeploymentGenerator.sometimesUpgrading(usual, UPGRADES)
                 .plus(new TransactionWorkload(Moment.scatter(random, random.between(40, 100), chaosNanos)));
         return random.chance(0.3) ? plan.plus(new BankWorkload(Moment.scatter(random, 30, chaosNanos))) : plan;
     }
 
     private static Plan withSnapshots(long seed, int mostLoops, SimRandom random) {
-        Plan usual = atLatestLevel(SnapshotPlans.plan(seed, mostLoops));
+        Plan usual = SnapshotPlans.plan(seed, mostLoops);
         long chaosNanos = usual.first().setup().chaosNanos();
         List<Workload<?>> workloads = new ArrayList<>(usual.workloads());
         SnapshotWorkload snapshots = (SnapshotWorkload) workloads.remove(workloads.size() - 1);
@@ -53,22 +53,8 @@ public final class TransactionPlans {
                 snapshots.shortLived(),
                 snapshots.firstVersion(),
                 snapshots.snapshots(),
-                new RestoredRun(atLatestLevel(restored.cluster()), List.copyOf(later), restored.steps()),
+                new RestoredRun(restored.cluster(), List.copyOf(later), restored.steps()),
                 snapshots.steps().stream().filter(step -> random.chance(0.3)).toList()));
         return new Plan(usual.clusters(), usual.links(), workloads, usual.grouping());
-    }
-
-    private static Plan atLatestLevel(Plan plan) {
-        return new Plan(
-                plan.clusters().stream().map(TransactionPlans::atLatestLevel).toList(),
-                plan.links(),
-                plan.workloads(),
-                plan.grouping());
-    }
-
-    private static ClusterSpec atLatestLevel(ClusterSpec cluster) {
-        Deployment usual = cluster.deployment();
-        return cluster.withDeployment(
-                new Deployment(usual.datacenters(), Feature.LATEST_LEVEL, 0, usual.localPercent(), usual.lifecycle()));
     }
 }

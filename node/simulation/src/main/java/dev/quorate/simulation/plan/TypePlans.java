@@ -37,17 +37,13 @@ public final class TypePlans {
     public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "types", 0);
         Plan plan = withMergingClients(base(seed, mostLoops, random), random);
-        if (mayUpgrade(plan) && SimRandom.fork(seed, "types upgrade", 0).chance(UPGRADES)) {
+        Plan upgrading = DeploymentGenerator.sometimesUpgrading(plan, UPGRADES);
+        if (!upgrading.equals(plan)) {
             // Without the races of counters, which need the latest level from the start.
-            return new DeploymentGenerator(plan).upgrading();
+            return upgrading;
         }
         return plan.plus(new CounterRaceWorkload(
                 Moment.scatter(random, 8, plan.first().setup().chaosNanos())));
-    }
-
-    /** A voter that loses its disk may forget the level. */
-    private static boolean mayUpgrade(Plan plan) {
-        return plan.clusters().size() == 1 && PlanGenerator.AMNESIA.stream().noneMatch(plan.first()::has);
     }
 
     /** Adds clients of the types latest, counter and set, and what their clusters need. */

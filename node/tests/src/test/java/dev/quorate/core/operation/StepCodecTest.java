@@ -14,19 +14,25 @@ import dev.quorate.core.operation.TransactionStep.KeyWrite;
 import dev.quorate.core.operation.TransactionStep.StepAnswer;
 import dev.quorate.core.ring.TransactionBuckets;
 import dev.quorate.core.version.Intent;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.VersionedObject;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class StepCodecTest {
     private static final Key KEY = new Key(1000, Bytes.utf8("ann"));
     private static final KeyHash DIGEST = new KeyHash(-3, 4);
-    private static final Intent.Run RUN =
-            new Intent.Run(new Key(TransactionBuckets.idFor(3), DIGEST.toBytes()), 1L << 40, 1_800_000_000_000L);
+    private static final Key RECORD = new Key(TransactionBuckets.idFor(3), DIGEST.toBytes());
+    private static final long START = 1_800_000_000_000L;
+    private static final Intent.Run RUN = Intent.Run.named(RECORD, 1L << 40, DIGEST);
+    private static final Intent.Run BEGUN = Intent.Run.begun(RECORD, 1L << 40, START);
     private static final ActionResult RESULT = new ActionResult(true, 1L << 52, OptionalLong.of(Long.MIN_VALUE));
     private static final RunOutcome COMMITTED = RunOutcome.committed(List.of(new LockedKey(KEY, 7)), List.of(RESULT));
     private static final RunOutcome FAILED =
@@ -36,24 +42,63 @@ class StepCodecTest {
         KeyWrite put = new KeyWrite(Sibling.Content.VALUE, Bytes.utf8("v"), OptionalLong.empty(), 60, 0, 250, false);
         KeyWrite increment = new KeyWrite(Sibling.Content.VALUE, Bytes.EMPTY, OptionalLong.of(-5), 0, 0, 0, false);
         return Stream.of(
-                new TransactionStep.Begin(RUN.startMillis(), DIGEST, true),
-                new TransactionStep.Lock(RUN, 100, 1_800_000_000_100L, KeyCondition.NONE, null, false, true),
-                new TransactionStep.Lock(RUN, 200, 1_800_000_000_200L, KeyCondition.ABSENT, put, true, false),
-                new TransactionStep.Lock(RUN, 1000, 1_800_000_000_1000L, KeyCondition.PRESENT, increment, true, false),
-                new TransactionStep.Decide(RUN.begin(), COMMITTED),
-                new TransactionStep.Decide(RUN.begin(), FAILED),
-                new TransactionStep.Decide(RUN.begin(), RunOutcome.ABORTED),
+                new TransactionStep.Prepare(true),
+                new TransactionStep.Begin(START, DIGEST, true),
+                new TransactionStep.Lock(RUN, START, 100, START + 100, KeyCondition.NONE, null, false, true),
+                new TransactionStep.Lock(RUN, START, 200, START + 200, KeyCondition.ABSENT, put, true, false),
+                new TransactionStep.Lock(
+                        BEGUN, START, 1000, START + 1000, KeyCondition.PRESENT, increment, true, false),
+                TransactionStep.Decide.of(RUN, START, COMMITTED),
+                TransactionStep.Decide.of(BEGUN, START, FAILED),
+                TransactionStep.Decide.abort(RUN),
                 new TransactionStep.Resolve(RUN, 0),
-                new TransactionStep.Finish(RUN.begin()));
+                new TransactionStep.Resolve(BEGUN, 7),
+                new TransactionStep.Finish(RUN.number(), true),
+                new TransactionStep.Finish(RUN.number(), false));
     }
 
     static Stream<StepAnswer> answers() {
         return Stream.of(
-                new TransactionStep.Recorded(null),
-                new TransactionStep.Recorded(
-                        new TransactionRecord(RUN.begin(), RUN.startMillis(), 2, DIGEST, COMMITTED)),
+                new TransactionStep.Recorded(null, false),
+                new TransactionStep.Recorded(new TransactionRecord(9, null), true),
+                new TransactionStep.Recorded(committed(0, false), false),
+                new TransactionStep.Recorded(committed(9, false), false),
+                new TransactionStep.Recorded(committed(9, true), false),
                 new TransactionStep.Locked(7, RESULT, null),
-                TransactionStep.Resolved.INSTANCE);
+                TransactionStep.Done.INSTANCE);
+    }
+
+    private static TransactionRecord committed(long closed, boolean named) {
+        return new TransactionRecord(closed, new TransactionRecord.RecordedRun(8, named, 5, 2, DIGEST, COMMITTED));
+    }
+
+    /** Disks and snapshots keep these bytes, so every later release has to read them. */
+    @Test
+    void theStoredFormsStay() {
+        assertThat(Stream.of(committed(0, false), committed(9, true), new TransactionRecord(9, null)))
+                .extracting(record -> hex(record.encoded()))
+                .containsExactly(
+                        "080502fffffffffffffffd00000000000000040301e80703616e6e0701018080808080808008018000000000000000",
+                        "000902080502fffffffffffffffd00000000000000040301e80703616e6e0701018080808080808008018000000000000000",
+                        "000900");
+        List<RegisterState> locked = Stream.of(
+                        new Intent(BEGUN, START, 0, 100, 7, null), new Intent(RUN, 5, 6, 100, 7, null))
+                .map(RegisterState.NOTHING::with)
+                .toList();
+        assertThat(locked)
+                .extracting(
+                        state -> hex(state.acceptedAt(1025).siblings().get(1).value()))
+                .containsExactly(
+                        "040000000000000000000000e8d79bf3f52d83aef8ff0710fffffffffffffffd000000000000000480808080802080a0f1c2b134640700",
+                        "040000000000000000000000e8d79bf3f52d83aef8ff0710fffffffffffffffd000000000000000400808080808020fffffffffffffffd00000000000000040506640700");
+        assertThat(locked)
+                .allSatisfy(state -> assertThat(RegisterState.of(
+                                VersionedObject.decode(state.acceptedAt(1025).encoded())))
+                        .isEqualTo(state));
+    }
+
+    private static String hex(Bytes bytes) {
+        return HexFormat.of().formatHex(bytes.toByteArray());
     }
 
     @ParameterizedTest

@@ -32,8 +32,11 @@ import org.jspecify.annotations.Nullable;
 public final class IntentWaits {
     /** Ends the intent of a run by its record. */
     public interface Settler {
-        /** {@code done} learns whether the key is free of that run. */
-        void settle(Key key, Intent.Run run, Consumer<Boolean> done);
+        /**
+         * @param abandoned whether its timeout has passed, so that the other keys of a commit would each cost another one
+         * @param done learns whether the key is free of that run
+         */
+        void settle(Key key, Intent.Run run, boolean abandoned, Consumer<Boolean> done);
     }
 
     private static final String BUSY_KEY = "transactions";
@@ -43,7 +46,7 @@ public final class IntentWaits {
 
     /** Plain requests come first, and then the oldest lock. */
     private static final Comparator<Request> TURNS = Comparator.comparing(
-                    Request::run, Comparator.nullsFirst(Comparator.<Intent.Run>naturalOrder()))
+                    Request::age, Comparator.nullsFirst(Comparator.<Intent.Age>naturalOrder()))
             .thenComparingLong(request -> request.number);
 
     private final NodeContext node;
@@ -55,7 +58,7 @@ public final class IntentWaits {
 
     // Only used for look-ups: its order is never visible.
     private final Map<KeyHash, AwaitedKey> lockedKeys = new HashMap<>();
-    private Settler settler = (key, run, done) -> done.accept(false);
+    private Settler settler = (key, run, abandoned, done) -> done.accept(false);
     private long requests;
 
     IntentWaits(NodeContext node, Registers registers) {
@@ -132,6 +135,11 @@ public final class IntentWaits {
             return lock == null ? null : lock.run();
         }
 
+        Intent.@Nullable Age age() {
+            TransactionStep.Lock lock = lock();
+            return lock == null ? null : lock.age();
+        }
+
         void start(Duration timeout) {
             AwaitedKey locked = locked(hash);
             if (locked != null && locked.intent != null && operation.waitsFor(locked.intent)) {
@@ -191,10 +199,14 @@ public final class IntentWaits {
         }
 
         private void lockedBy(Intent holder) {
+            await(holder, holder.millisLeft(node.clock().wallMillis()));
+        }
+
+        private void await(Intent holder, long millis) {
             intent = holder.with(null);
             next = null;
             settling = false;
-            timer = node.timers().after(Duration.ofMillis(holder.timeoutMillis()), this::timeOut);
+            timer = node.timers().after(Duration.ofMillis(millis), this::timeOut);
         }
 
         /** A request has ended on a state with this intent. If it is the next lock, it may also have failed. */
@@ -226,9 +238,9 @@ public final class IntentWaits {
                 waiting.remove(request);
                 request.refuse(stillLocked());
             });
-            Intent.Run run = request.run();
-            if (run != null && intent != null && run.compareTo(intent.run()) < 0) {
-                settle(wounds);
+            Intent.Age age = request.age();
+            if (age != null && intent != null && age.compareTo(intent.age()) < 0) {
+                wounds.add(settle(false) ? 1 : 0);
             }
         }
 
@@ -260,16 +272,18 @@ public final class IntentWaits {
                     waiting.stream().filter(request -> request.run() != null).toList();
             locks.forEach(waiting::remove);
             locks.forEach(request -> request.refuse(stillLocked()));
-            settle(timeouts);
+            timeouts.add(settle(true) ? 1 : 0);
         }
 
-        private void settle(Metrics.Counter cause) {
+        /** Returns false if that is under way already. */
+        private boolean settle(boolean abandoned) {
             Intent held = intent;
-            if (!settling && held != null) {
-                settling = true;
-                cause.increment();
-                settler.settle(key, held.run(), free -> settled(held, free));
+            if (settling || held == null) {
+                return false;
             }
+            settling = true;
+            settler.settle(key, held.run(), abandoned, free -> settled(held, free));
+            return true;
         }
 
         private void settled(Intent held, boolean free) {
@@ -280,7 +294,7 @@ public final class IntentWaits {
                 passOn();
             } else {
                 timer.cancel();
-                lockedBy(held);
+                await(held, held.timeoutMillis());
             }
         }
 

@@ -230,17 +230,17 @@ public final class RegisterCoordinator {
         if (step instanceof TransactionStep.Lock lock) {
             return locked(lock, chosen);
         }
-        if (step instanceof TransactionStep.Resolve) {
-            return TransactionStep.Resolved.INSTANCE;
+        if (step instanceof TransactionStep.Resolve || step instanceof TransactionStep.Prepare) {
+            return TransactionStep.Done.INSTANCE;
         }
         TransactionRecord record = TransactionRecord.in(chosen.state());
-        if (record == null
-                || (record.status() != TransactionRecord.RunStatus.PENDING
-                        && record.status() != TransactionRecord.RunStatus.ABORTED
-                        && !record.isUnfinished())) {
+        if (record == null || record.finalRun() != null && !record.finalRun().isUnfinished()) {
             registers.forgetTerm(hash);
         }
-        return new TransactionStep.Recorded(record);
+        boolean tooLate = step instanceof TransactionStep.Decide decide
+                && decide.isNamed()
+                && !local.lifetimes().config().isInTransactionWindow(decide.startMillis(), chosen.timeMillis());
+        return new TransactionStep.Recorded(record, tooLate);
     }
 
     private static StepAnswer locked(TransactionStep.Lock lock, Chosen chosen) {

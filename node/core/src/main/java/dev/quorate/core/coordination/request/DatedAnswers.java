@@ -90,7 +90,7 @@ public final class DatedAnswers {
         if (step instanceof TransactionStep.Lock) {
             return withholding(result -> true, Failure.Kind.OUTCOME_UNKNOWN, done);
         }
-        return step instanceof TransactionStep.Begin
+        return step instanceof TransactionStep.Begin || step instanceof TransactionStep.Decide && step.isNamed()
                 ? withholding(result -> true, Failure.Kind.NODE_STARTING, done)
                 : done;
     }

@@ -108,6 +108,9 @@ public final class Forwarder {
     public void stepInOrder(
             Key key, TransactionStep step, OwnNode own, Duration timeout, Consumer<Result<StepAnswer>> done) {
         KeyHash hash = local.keyspace().hash(key);
+        List<NodeId> owners = ownership.owners(key, hash);
+        // A record has seldom more than one proposer, so it needs no meeting point (transactions.md M9).
+        boolean ownFirst = step.isNamed() && !step.isOfKey() && !ranking.limps();
         OwnTurn<StepAnswer> here = (left, then) -> node.ask(
                 node.self(),
                 own,
@@ -117,9 +120,9 @@ public final class Forwarder {
         new Hop<>(
                         epoch -> new PeerRequest.TakeStep(key, step, epoch),
                         hash,
-                        ownership.owners(key, hash),
+                        owners,
                         false,
-                        0,
+                        ownFirst ? Math.max(0, owners.indexOf(node.self())) : 0,
                         timeout,
                         done,
                         reply -> reply instanceof PeerReply.StepTaken taken ? taken.result() : null)

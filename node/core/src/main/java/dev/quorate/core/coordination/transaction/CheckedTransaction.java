@@ -4,6 +4,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.TransactionStep;
+import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.version.Sibling;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 record CheckedTransaction(List<CheckedAction> actions, boolean reads, Key record, KeyHash digest, long startMillis) {
     /** @param write null if the key is only checked or read */
     record CheckedAction(Key key, ClientTransaction.KeyCondition condition, TransactionStep.@Nullable KeyWrite write) {}
+
+    boolean writesToFeed(Keyspace keyspace) {
+        return actions.stream()
+                .anyMatch(action -> action.write != null
+                        && keyspace.feedOf(action.key.bucketId()).isOn());
+    }
 
     /** A full disk takes deletes, checks and reads. */
     boolean addsValue() {

@@ -1,10 +1,11 @@
 package dev.quorate.core.coordination.transaction;
 
+import dev.quorate.core.coordination.linearizable.IntentWaits;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionRecord;
 import dev.quorate.core.operation.TransactionRecord.LockedKey;
-import dev.quorate.core.operation.TransactionRecord.RunOutcome;
+import dev.quorate.core.operation.TransactionRecord.RecordedRun;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Finish;
 import dev.quorate.core.operation.TransactionStep.Recorded;
@@ -31,8 +32,7 @@ final class Settlement {
     private final LocalReplica local;
     private final StepSender steps;
     private final Metrics.Counter swept;
-
-    // Only used for look-ups: its order is never visible.
+    // Locked keys and records. Only used for look-ups: its order is never visible.
     private final Set<Key> sweeping = new HashSet<>();
 
     Settlement(LocalReplica local, StepSender steps) {
@@ -43,19 +43,23 @@ final class Settlement {
                 .counter("transactions_swept_total", "Locks and commits that their coordinator had left unfinished");
     }
 
-    /** Aborts the run unless it is decided, and resolves this one key as the record says (transactions.md M5). */
-    void settle(Key key, Intent.Run run, Consumer<Boolean> done) {
-        abort(run, done, record -> {
-            long version = record == null ? 0 : record.versionToApply(run, key);
+    /** Aborts the run unless it is decided, and resolves this key as the record says (transactions.md M5). See {@link IntentWaits.Settler}. */
+    void settle(Key key, Intent.Run run, boolean abandoned, Consumer<Boolean> done) {
+        abort(run, done, decided -> {
+            long version = decided == null ? 0 : decided.versionToApply(run, key);
             steps.release(key, new Resolve(run, version), result -> done.accept(result instanceof Result.Answered));
+            if (abandoned && decided != null && version != 0 && beginsSweep(run.record())) {
+                complete(run.record(), decided, resolved -> sweeping.remove(run.record()));
+            }
         });
     }
 
-    /** @param then receives what the record holds afterwards; null if it is absent */
-    private void abort(Intent.Run run, Consumer<Boolean> ifUnanswered, Consumer<@Nullable TransactionRecord> then) {
-        steps.release(run.record(), new Decide(run.begin(), RunOutcome.ABORTED), result -> {
+    /** @param then receives the run that has committed or failed; null if the record has none */
+    private void abort(Intent.Run run, Consumer<Boolean> ifUnanswered, Consumer<@Nullable RecordedRun> then) {
+        steps.release(run.record(), Decide.abort(run), result -> {
             if (result instanceof Result.Answered<StepAnswer> answered) {
-                then.accept(((Recorded) answered.answer()).record());
+                TransactionRecord record = ((Recorded) answered.answer()).record();
+                then.accept(record == null ? null : record.finalRun());
             } else {
                 ifUnanswered.accept(false);
             }
@@ -67,9 +71,9 @@ final class Settlement {
      *
      * @param resolved learns whether all keys have answered
      */
-    void complete(Key recordKey, TransactionRecord record, Consumer<Boolean> resolved) {
-        if (record.isUnfinished()) {
-            new Completion(record.run(recordKey), record.outcome().unresolved(), resolved).start();
+    void complete(Key record, RecordedRun decided, Consumer<Boolean> resolved) {
+        if (decided.isUnfinished()) {
+            new Completion(decided.name(record), decided.outcome().unresolved(), resolved).start();
         } else {
             resolved.accept(true);
         }
@@ -98,10 +102,10 @@ final class Settlement {
             if (--awaited > 0) {
                 return;
             }
-            resolved.accept(allAnswered);
             if (allAnswered) {
-                steps.release(run.record(), new Finish(run.begin()), finished -> {});
+                steps.release(run.record(), new Finish(run.number(), run.isNamed()), finished -> {});
             }
+            resolved.accept(allAnswered);
         }
     }
 
@@ -110,34 +114,43 @@ final class Settlement {
         Key key = stored.key();
         RegisterState state = RegisterState.of(stored.object());
         Intent intent = state.intent();
-        Intent.Run run = intent != null
-                ? intent.run()
-                : Objects.requireNonNull(TransactionRecord.in(state)).run(key);
-        if (ExpiryTimes.secondsOf(run.startMillis()) > ripeSeconds) {
+        Intent.Age age = intent != null ? intent.age() : ageOfCommit(key, state);
+        if (ExpiryTimes.secondsOf(age.startMillis()) > ripeSeconds) {
             return false;
         }
-        if (sweeping.size() < MAX_SWEPT && sweeping.add(key)) {
-            swept.increment();
+        if (beginsSweep(key)) {
             Consumer<Boolean> ended = free -> sweeping.remove(key);
             // The walk is within an update of this key.
             local.node().loop().execute(() -> {
                 if (intent != null) {
-                    settle(key, run, ended);
+                    settle(key, age.run(), false, ended);
                 } else {
-                    finish(run, ended);
+                    finish(age.run(), ended);
                 }
             });
         }
         return true;
     }
 
+    private static Intent.Age ageOfCommit(Key record, RegisterState state) {
+        RecordedRun commit = Objects.requireNonNull(
+                Objects.requireNonNull(TransactionRecord.in(state)).run());
+        return new Intent.Age(commit.startMillis(), commit.name(record));
+    }
+
+    private boolean beginsSweep(Key key) {
+        boolean begins = sweeping.size() < MAX_SWEPT && sweeping.add(key);
+        swept.add(begins ? 1 : 0);
+        return begins;
+    }
+
     /** The stored commit may never have been chosen, so the record is asked first. */
     private void finish(Intent.Run run, Consumer<Boolean> ended) {
-        abort(run, ended, record -> {
-            if (record == null) {
+        abort(run, ended, decided -> {
+            if (decided == null) {
                 ended.accept(true);
             } else {
-                complete(run.record(), record, ended);
+                complete(run.record(), decided, ended);
             }
         });
     }

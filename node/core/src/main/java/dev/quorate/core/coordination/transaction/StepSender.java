@@ -53,7 +53,11 @@ final class StepSender {
         };
     }
 
-    /** For Begin and Lock. {@code done} is called once. */
+    int open() {
+        return open;
+    }
+
+    /** For the steps before the decision. {@code done} is called once. */
     void send(
             Key key,
             TransactionStep step,
@@ -98,7 +102,7 @@ final class StepSender {
             if (keyspace.isDropped(key)) {
                 end(
                         step instanceof TransactionStep.Resolve
-                                ? Result.of(TransactionStep.Resolved.INSTANCE)
+                                ? Result.of(TransactionStep.Done.INSTANCE)
                                 : Result.failed(Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
                                         .with("buckets", keyspace.names())));
             } else if (!keyspace.knowsBucketOf(key)) {

@@ -5,6 +5,7 @@ import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.replica.LocalReplica;
@@ -16,17 +17,22 @@ import java.util.function.Consumer;
 
 /** The transactions that one event loop coordinates, whichever nodes and shards have their keys. Confined to the event loop. */
 public final class TransactionCoordinator {
+    /** A transaction starts only while fewer keys are under way. */
+    public static final int MAX_KEYS_UNDER_WAY = 1024;
+
     // Used by all attempts.
     final LocalReplica local;
     final ClientGate gate;
     final Capacity capacity;
     final StepSender steps;
     final Settlement settlement;
+    final RecordHealth health;
     final Metrics.Counter committed;
     final Metrics.Counter failed;
     final Metrics.Counter aborted;
 
     private final ActionChecks checks;
+    private final TransactionQueue queue;
 
     public TransactionCoordinator(
             LocalReplica local,
@@ -40,7 +46,9 @@ public final class TransactionCoordinator {
         this.capacity = capacity;
         this.steps = new StepSender(local, forwarder, own);
         this.settlement = new Settlement(local, steps);
+        this.health = new RecordHealth(local);
         this.checks = new ActionChecks(local, gate);
+        this.queue = new TransactionQueue(local.node(), local.config().defaultTimeout());
         registers.settleWith(settlement::settle);
         Metrics metrics = local.node().metrics();
         this.committed = metrics.counter(
@@ -52,18 +60,34 @@ public final class TransactionCoordinator {
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
     public void transact(ClientTransaction request, Duration timeout, Consumer<Result<TransactionAnswer>> done) {
+        queue.add(request.weight(), timeout, new TransactionQueue.QueuedTransaction() {
+            @Override
+            public void start(Duration left, Runnable ended) {
+                try {
+                    new TransactionAttempt(TransactionCoordinator.this, checked(request), left, done, ended).startRun();
+                } catch (ClientGate.RefusedException refused) {
+                    refuse(refused.failure());
+                    ended.run();
+                }
+            }
+
+            @Override
+            public void refuse(Failure failure) {
+                done.accept(Result.failed(failure));
+            }
+        });
+    }
+
+    private CheckedTransaction checked(ClientTransaction request) throws ClientGate.RefusedException {
         if (local.clockGate().refusesWrites()) {
-            done.accept(Result.failed(local.clockGate().failure()));
-            return;
+            throw new ClientGate.RefusedException(local.clockGate().failure());
         }
-        CheckedTransaction transaction;
-        try {
-            transaction = checks.check(request);
-        } catch (ClientGate.RefusedException refused) {
-            done.accept(Result.failed(refused.failure()));
-            return;
-        }
-        new TransactionAttempt(this, transaction, timeout, done).begin();
+        return checks.check(request);
+    }
+
+    /** Those that end a transaction go on after its client has the answer. */
+    public int openSteps() {
+        return steps.open();
     }
 
     /** Settles a locked key, or finishes a commit. Returns false if its transaction has started since that second, and so may still be under way. */

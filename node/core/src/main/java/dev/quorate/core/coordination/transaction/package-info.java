@@ -1,5 +1,5 @@
 /**
- * Transactions over the keys of linearizable buckets: two-phase commit with presumed abort, in which each participant is a register
+ * Transactions over the keys of linearizable buckets: two-phase commit, in which each participant is a register
  * (docs/internals/transactions.md). One more register, the <i>record</i>, holds the decision. Whoever meets a lock can end its transaction through that record,
  * so nothing waits for a coordinator to return.
  *
@@ -8,17 +8,16 @@
  * <ol>
  *   <li>{@code ActionChecks} passes both actions through the checks of plain writes. The key of the record is a hash of the user and the request id, so
  *       every attempt of the request finds the same one.
- *   <li><b>Begin</b> makes the record pending. The version that it gets names this <i>run</i>.
- *   <li><b>Lock</b> goes to both keys at once. Ann's owners check her version, and store an <i>intent</i> with 90 beside her 100. Bob's store one with 60 beside
- *       his 50. From now on, other requests for these keys wait in {@code IntentWaits}.
- *   <li><b>Decide</b> makes the record committed, unless somebody has aborted the run. That is the moment at which the transfer happens. If Ann's version had
- *       changed, the record would become failed, and every attempt would report that.
- *   <li><b>Resolve</b> makes each intent the value of its key. Then the client is answered.
+ *   <li><b>Lock</b> goes to both keys at once, with the name of this <i>run</i>. Ann's owners check her version, and store an <i>intent</i> with 90 beside her 100. Bob's
+ *       store one with 60 beside his 50. From now on, other requests for these keys wait in {@code IntentWaits}. Meanwhile <b>Prepare</b> wins a term of the record.
+ *   <li><b>Decide</b> creates the record as committed, unless somebody has closed the run. That is the moment at which the transfer happens, and the client is
+ *       answered. If Ann's version had changed, the record would hold that failure, and every attempt would report it.
+ *   <li><b>Resolve</b> makes each intent the value of its key.
  *   <li><b>Finish</b> gives the record an expiry, since no intent depends on it any more.
  * </ol>
  *
  * <p>Suppose that the coordinator dies, and a get waits for Bob. After the lock timeout, Bob's owner has {@code Settlement} send Decide with an abort. If the
- * record was still pending, the transfer is aborted and Bob's intent is dropped. If it was committed, the intent is applied. Ann's key follows the same record when
+ * record had no outcome, the run is closed and Bob's intent is dropped. If it was committed, the intent is applied. Ann's key follows the same record when
  * a request or the sweep meets it.
  *
  * <p>{@code StepSender} brings each step to the first owner of its register, where {@code StepTransitions} applies it like any linearizable operation.

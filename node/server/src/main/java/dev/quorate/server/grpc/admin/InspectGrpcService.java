@@ -125,7 +125,7 @@ public final class InspectGrpcService extends InspectServiceGrpc.InspectServiceI
         return InspectKeyResponse.Intent.newBuilder()
                 .setRecord(HexFormat.of().formatHex(record.bytes().toByteArray()))
                 .addAllRecordOwners(ProtoValues.names(core.shard().ownersOf(record)))
-                .setStartTime(ProtoValues.timestamp(intent.run().startMillis()))
+                .setStartTime(ProtoValues.timestamp(intent.startMillis()))
                 .setChange(next == null ? "check" : next.kind() == Sibling.Content.TOMBSTONE ? "delete" : "put")
                 .build();
     }
