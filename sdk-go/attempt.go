@@ -119,6 +119,11 @@ func (a *attempt) becomeOverdueAsRead(onTheLine time.Duration) {
 	a.overdueAt.Store(a.sentAt.Load() + int64(min(patience, a.deadline.Sub(a.sentTime())/2)+onTheLine))
 }
 
+// becomeOverdueAsTransaction adds the time for the keys, also to a short timeout.
+func (a *attempt) becomeOverdueAsTransaction(onTheLine time.Duration) {
+	a.becomeOverdueAsRead(onTheLine + time.Duration(keyCount(a.request))*patiencePerKey)
+}
+
 // isOverdue reports whether the attempt has taken too long at a node that answers pings at once. The event loop
 // of its key may hang, or a replica, and another coordinator may get around that.
 func (a *attempt) isOverdue(now time.Duration) bool {

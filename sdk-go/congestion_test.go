@@ -23,7 +23,7 @@ func TestTheSendLimitAgreesWithTheVectors(t *testing.T) {
 			number, _ := strconv.Atoi(row[i])
 			return number
 		}
-		event, now, size := row[0], time.Duration(column(1))*ms, column(4)
+		event, now, size, keys := row[0], time.Duration(column(1))*ms, column(4), max(1, column(6))
 		if event == "new" {
 			limit, roundTrip = sendLimit{}, now
 			continue
@@ -41,9 +41,9 @@ func TestTheSendLimitAgreesWithTheVectors(t *testing.T) {
 		}
 		for number := uint64(max(1, column(2))); number <= uint64(column(3)); number++ {
 			if event == "sent" {
-				expectEqual(t, limit.sent(size), number)
+				expectEqual(t, limit.sent(keys, size), number)
 			} else {
-				limit.answered(number, size, event == "succeeded")
+				limit.answered(number, keys, size, event == "succeeded")
 			}
 		}
 	}

@@ -169,7 +169,7 @@ func (c *connection) fillBatch(token *string) bool {
 		case c.holds(a):
 			continue
 		case !a.bypassesLimit:
-			a.number = p.limit.sent(a.size)
+			a.number = p.limit.sent(keyCount(a.request), a.size)
 		}
 		a.unlink()
 		p.batch.take(a)

@@ -17,6 +17,7 @@ const (
 // sendLimit keeps the backlog in the client, where it costs nothing and can still move. A stream may leave as
 // many calls, and as many bytes of requests, unanswered as have succeeded in the last queueTime plus a round
 // trip, which is Little's law. It reads no clock, and numbers the calls from 1 in the order of their sending.
+// A transaction counts as one call for each of its keys, since it costs the node as much.
 type sendLimit struct {
 	calls, bytes int
 	// These sums decay only while calls count, so an idle client keeps its limit.
@@ -40,7 +41,8 @@ func (l *sendLimit) advance(now, roundTrip time.Duration) {
 	l.decayedAt = now
 }
 
-// fits lets a request that is larger than the limit leave alone.
+// fits lets a request that is larger than the limit leave alone. Its keys do not matter yet, or lighter calls
+// would starve a transaction.
 func (l *sendLimit) fits(size int) bool {
 	total := l.bytes + size
 	return l.calls == 0 ||
@@ -48,26 +50,26 @@ func (l *sendLimit) fits(size int) bool {
 }
 
 // sent returns the number of the call.
-func (l *sendLimit) sent(size int) uint64 {
-	l.calls++
+func (l *sendLimit) sent(keys, size int) uint64 {
+	l.calls += keys
 	l.bytes += size
 	l.lastNumber++
 	return l.lastNumber
 }
 
 // answered is also due for an attempt that its call has given up.
-func (l *sendLimit) answered(number uint64, size int, succeeded bool) {
+func (l *sendLimit) answered(number uint64, keys, size int, succeeded bool) {
 	if succeeded {
-		l.succeededCalls++
+		l.succeededCalls += float64(keys)
 		l.succeededBytes += float64(size)
 	}
 	if number <= l.releasedNumber {
 		return
 	}
-	l.calls--
+	l.calls -= keys
 	l.bytes -= size
 	if number <= l.pingedNumber {
-		l.pingedCalls--
+		l.pingedCalls -= keys
 		l.pingedBytes -= size
 	}
 }

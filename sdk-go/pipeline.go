@@ -164,11 +164,11 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 		p.invoke(p.lastID, a, queryMethod, &kvpb.QueryResponse{})
 		return true
 	case *kvpb.TransactWriteRequest:
-		a.becomeOverdueAsRead(roundTrip + time.Duration(transfer)*time.Millisecond)
+		a.becomeOverdueAsTransaction(roundTrip + time.Duration(transfer)*time.Millisecond)
 		p.invoke(p.lastID, a, transactWriteMethod, &kvpb.TransactWriteResponse{})
 		return true
 	case *kvpb.TransactGetRequest:
-		a.becomeOverdueAsRead(roundTrip + time.Duration(transfer)*time.Millisecond)
+		a.becomeOverdueAsTransaction(roundTrip + time.Duration(transfer)*time.Millisecond)
 		p.invoke(p.lastID, a, transactGetMethod, &kvpb.TransactGetResponse{})
 		return true
 	case *kvpb.ChangesRequest:
@@ -240,7 +240,7 @@ func (p *pipeline) settle(a *attempt, succeeded bool) {
 	if a.number != 0 {
 		p.limitMu.Lock()
 		defer p.limitMu.Unlock()
-		p.limit.answered(a.number, a.size, succeeded)
+		p.limit.answered(a.number, keyCount(a.request), a.size, succeeded)
 	}
 }
 

@@ -45,6 +45,17 @@ func isTransaction(request proto.Message) bool {
 	return reads || isCommit(request)
 }
 
+// keyCount returns the number of keys of a transaction, and 1 for any other request.
+func keyCount(request proto.Message) int {
+	switch request := request.(type) {
+	case *kvpb.TransactWriteRequest:
+		return len(request.GetActions())
+	case *kvpb.TransactGetRequest:
+		return len(request.GetItems())
+	}
+	return 1
+}
+
 // isCommit reports whether the request is a transaction that writes. It is hedged and repeated like a read,
 // since all its attempts share one record in the cluster.
 func isCommit(request proto.Message) bool {

@@ -14,6 +14,10 @@ import (
 // and how long a get or a query waits for one that seems healthy.
 const patience = 500 * time.Millisecond
 
+// patiencePerKey makes a transaction overdue later. A healthy node takes longer for more keys, and a needless
+// second attempt doubles its work.
+const patiencePerKey = 10 * time.Millisecond
+
 // round is one attempt of a call, together with its hedge if it gets one. The first success that
 // attemptWindows accepts wins. A failure counts only when both have ended, because the other attempt may
 // still apply the write.

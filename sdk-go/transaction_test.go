@@ -2,6 +2,7 @@ package quorate
 
 import (
 	"errors"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -101,6 +102,44 @@ func TestABacklogOfTransactionsWaitsInTheClient(t *testing.T) {
 		commits.Wait()
 		expectEqual(t, time.Since(began), 820*ms)
 	})
+}
+
+func (f *fakeCluster) deleteAtomically(keys int) error {
+	var actions []Action
+	for key := range keys {
+		actions = append(actions, f.client.Bucket(typeLinearizable).Item(strconv.Itoa(17+key)).Delete())
+	}
+	_, err := f.client.Transaction(actions...).Commit(f.t.Context())
+	return err
+}
+
+func TestATransactionWeighsAsMuchAsItsKeys(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].isBusy(410 * ms)
+		var commits sync.WaitGroup
+		for range 10 {
+			commits.Go(func() { noError(t, f.deleteAtomically(30)) })
+		}
+		f.pass(400 * ms)
+		expectEqual(t, f.counts(), [3]int{3, 0, 0})
+		commits.Wait()
+		expectEqual(t, f.counts(), [3]int{7, 0, 0})
+	})
+}
+
+func TestATransactionIsOverdueLaterForEachKey(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(1200 * ms)
+		noError(t, f.deleteAtomically(72))
+		f.expectSeen("0")
+		noError(t, f.deleteAtomically(65))
+		f.expectSeen("0", "1")
+	})
+}
+
+func TestAnAtomicReadCountsItsKeysAndAGetOne(t *testing.T) {
+	expectEqual(t, keyCount(&kvpb.TransactGetRequest{Items: make([]*kvpb.TransactGetRequest_Item, 30)}), 30)
+	expectEqual(t, keyCount(&kvpb.GetRequest{}), 1)
 }
 
 func TestALargeTransactionIsOverdueOnlyAfterItsTransfer(t *testing.T) {

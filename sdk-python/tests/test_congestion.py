@@ -15,6 +15,7 @@ class LimitTest(unittest.TestCase):
         limit, round_trip_seconds = SendLimit(), 0.0
         for row in rows:
             event, seconds, size = row["event"], int(row["millis"]) / 1000, int(row["size"] or 0)
+            keys = int(row["keys"] or 1)
             if event == "new":
                 limit, round_trip_seconds = SendLimit(), seconds
                 continue
@@ -27,9 +28,9 @@ class LimitTest(unittest.TestCase):
                 limit.release()
             for number in range(int(row["first"] or 1), int(row["last"] or 0) + 1):
                 if event == "sent":
-                    self.assertEqual(limit.sent(size), number)
+                    self.assertEqual(limit.sent(keys, size), number)
                 else:
-                    limit.answered(number, size, succeeded=event == "succeeded")
+                    limit.answered(number, keys, size, succeeded=event == "succeeded")
 
 
 class BacklogTest(VirtualTestCase):

@@ -84,6 +84,29 @@ class AttemptsTest(VirtualTestCase):
         self.assertEqual(self.counts(), [64, 0, 0])
         self.assertLess(await self.seconds_of(commits), 0.45)
 
+    def delete_atomically(self, keys: int) -> Awaitable[object]:
+        transaction = self.client.transaction()
+        for key in range(keys):
+            transaction = transaction.delete(self.names, str(17 + key))
+        return transaction.commit()
+
+    async def test_a_transaction_weighs_as_much_as_its_keys(self) -> None:
+        await self.connected()
+        self.a.backlog, self.a.work_seconds = True, 0.41
+        commits = asyncio.gather(*(self.delete_atomically(30) for _ in range(10)))
+        await asyncio.sleep(0.4)
+        self.assertEqual(self.counts(), [3, 0, 0])
+        await commits
+        self.assertEqual(self.counts(), [10, 0, 0])
+
+    async def test_a_transaction_is_overdue_later_for_each_key(self) -> None:
+        await self.connected()
+        self.a.work_seconds = 1.2
+        await self.delete_atomically(72)
+        self.assertEqual(self.counts(), [1, 0, 0])
+        await self.delete_atomically(50)
+        self.assertEqual(self.counts(), [2, 1, 0])
+
     async def test_a_large_transaction_is_overdue_only_after_its_transfer(self) -> None:
         await self.connected()
         self.a.work_seconds = 1.2

@@ -67,6 +67,12 @@ export function isTransaction(request: Request): request is TransactionRequest {
   return request.kind === 'transact_write' || request.kind === 'transact_get';
 }
 
+/** Returns the number of keys of a transaction, and 1 for any other request. */
+export function keyCount({ kind, message }: Request): number {
+  if (kind === 'transact_write') return message.actions.length;
+  return kind === 'transact_get' ? message.items.length : 1;
+}
+
 function isMutation(request: Request): request is MutationRequest {
   return request.kind === 'increment' || request.kind === 'update_set';
 }

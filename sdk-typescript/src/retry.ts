@@ -10,6 +10,8 @@ const FIRST_DELAY_MILLIS = 10;
 const MAX_DELAY_MILLIS = 500;
 /** An attempt without an answer is overdue after this time. No write that could do harm is repeated earlier. */
 export const PATIENCE_MILLIS = 500;
+/** A healthy node takes longer for a transaction of more keys, and a needless hedge doubles its work. */
+export const PATIENCE_MILLIS_PER_KEY = 10;
 
 export interface Failure {
   readonly reason: string;

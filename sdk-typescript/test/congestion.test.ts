@@ -10,7 +10,7 @@ void test('the limit agrees with the vectors that all SDKs share', () => {
   let limit = new SendLimit();
   let roundTripMillis = 0;
   for (const row of rowsOf('limit-vectors.csv')) {
-    const [event, millis, first, last, size, fits] = row;
+    const [event, millis, first, last, size, fits, keys] = row;
     if (event === 'new') {
       [limit, roundTripMillis] = [new SendLimit(), Number(millis)];
       continue;
@@ -20,8 +20,8 @@ void test('the limit agrees with the vectors that all SDKs share', () => {
     if (event === 'pinged') limit.pinged();
     if (event === 'released') limit.release();
     for (let number = Number(first || 1); number <= Number(last); number++) {
-      if (event === 'sent') assert.equal(limit.sent(Number(size)), number);
-      else limit.answered(number, Number(size), event === 'succeeded');
+      if (event === 'sent') assert.equal(limit.sent(Number(keys || 1), Number(size)), number);
+      else limit.answered(number, Number(keys || 1), Number(size), event === 'succeeded');
     }
   }
 });

@@ -32,6 +32,11 @@ async function committing(context: TestContext) {
   return {
     ...started,
     commit: (value = 'Ann') => new Transaction(session).put(bucket('names'), '17', value).commit(),
+    deleteAtomically: (keys: number) => {
+      let transaction = new Transaction(session);
+      for (let key = 0; key < keys; key++) transaction = transaction.delete(bucket('names'), String(17 + key));
+      return transaction.commit();
+    },
     commits: () => [a, b, c].map(({ commits }) => commits.length),
   };
 }
@@ -81,6 +86,31 @@ void test('a backlog of transactions waits in the client', async (context) => {
   assert.deepEqual([commits(), first['unsentCount']], [[64, 0, 0], 36]);
   answer();
   await calls;
+});
+
+void test('a transaction weighs as much as its keys', async (context) => {
+  stoppedClock(context);
+  const { a, first, deleteAtomically, commits, pass } = await committing(context);
+  a.backlog = true;
+  const answer = a.hold();
+  const calls = Promise.all(Array.from({ length: 10 }, () => deleteAtomically(30)));
+  await until(() => a.commits.length >= 3);
+  await pass(110);
+  assert.deepEqual([commits(), first['unsentCount']], [[3, 0, 0], 7]);
+  answer();
+  await calls;
+});
+
+void test('a transaction is overdue later for each key', async (context) => {
+  const { a, session, deleteAtomically, pass } = await committing(context);
+  a.hold();
+  const call = deleteAtomically(100);
+  await until(() => a.commits.length === 1);
+  await pass(1400);
+  assert.equal(session.counters.retries, 0);
+  await pass(300);
+  assert.equal(session.counters.retries, 1);
+  await call;
 });
 
 void test('a large transaction is overdue only after its transfer', async (context) => {

@@ -40,6 +40,7 @@ class Attempt:
     bypasses_limit: bool = False
     number: int = 0  #: The limit of its stream knows it by this number and size. The number is 0 if it does not count.
     size: int = 0
+    keys: int = 1  #: Only a transaction has more.
     result: Message | QuorateError | None = None
     waiter: asyncio.Future[None] | None = None
     windows: Windows | None = None  #: This is set if the attempt may write a latest value or a set.

@@ -12,7 +12,7 @@ from typing import Generic, TypeVar
 from google.protobuf.message import Message
 
 from . import _messages as pb
-from ._attempt import UNLIMITED_OPERATIONS, Attempt, Operation
+from ._attempt import TRANSACTIONS, UNLIMITED_OPERATIONS, Attempt, Operation
 from ._call_age import CallAge
 from ._errors import QuorateError
 from ._keys import BucketKey, key_text
@@ -122,6 +122,8 @@ class Call(Generic[Response]):
                 self.operation, self.encoded, self.target.deadline, time.monotonic(), node.pulse, self._began, self._only_boot
             )
             attempt.bypasses_limit = self.target.urgent or self.operation in UNLIMITED_OPERATIONS
+            if self.operation in TRANSACTIONS:
+                attempt.keys = _key_count(self._request)
             attempt.windows = windows
             attempt.call_age = self._age
             attempt.cautious = unrepeatable
@@ -459,6 +461,12 @@ class Call(Generic[Response]):
 def _next_review(since: float, now: float) -> float:
     """Reviews become rarer, so that thousands of calls at a frozen node do not keep the event loop busy."""
     return now + max(TICK_SECONDS, (now - since) / 3)
+
+
+def _key_count(request: Message) -> int:
+    if isinstance(request, pb.TransactWriteRequest):
+        return len(request.actions)
+    return len(request.items) if isinstance(request, pb.TransactGetRequest) else 1
 
 
 def _no_answer(node: Node) -> QuorateError:

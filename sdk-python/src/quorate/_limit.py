@@ -11,6 +11,7 @@ class SendLimit:
     """A stream may leave as many calls, and as many bytes of requests, unanswered as have succeeded in the last 250 ms plus a round trip.
 
     By Little's law, that keeps a queue of 250 ms on a full line or at a busy node. Calls are numbered from 1 in the order of their sending.
+    A transaction counts as one call for each of its keys, since it costs the node as much.
     """
 
     def __init__(self) -> None:
@@ -30,29 +31,29 @@ class SendLimit:
         self._decayed_at = now
 
     def fits(self, size: int) -> bool:
-        """A request that is larger than the limit leaves alone."""
+        """A request that is larger than the limit leaves alone. Its keys do not matter yet, or lighter calls would starve a transaction."""
         calls, total = self._calls, self._bytes + size
         return not calls or (
             (calls < MIN_CALLS or calls < self._succeeded_calls) and (total <= MIN_BYTES or total <= self._succeeded_bytes)
         )
 
-    def sent(self, size: int) -> int:
+    def sent(self, keys: int, size: int) -> int:
         """Returns the number of the call."""
-        self._calls += 1
+        self._calls += keys
         self._bytes += size
         self._last_number += 1
         return self._last_number
 
-    def answered(self, number: int, size: int, *, succeeded: bool) -> None:
+    def answered(self, number: int, keys: int, size: int, *, succeeded: bool) -> None:
         """The node has answered, also if the client has given the attempt up meanwhile."""
         if succeeded:
-            self._succeeded_calls += 1
+            self._succeeded_calls += keys
             self._succeeded_bytes += size
         if number > self._released_number:
-            self._calls -= 1
+            self._calls -= keys
             self._bytes -= size
             if number <= self._pinged_number:
-                self._pinged_calls -= 1
+                self._pinged_calls -= keys
                 self._pinged_bytes -= size
 
     def pinged(self) -> None:

@@ -21,7 +21,7 @@ from ._order import FULL_SHARE
 from ._pulse import MIN_DOWNLOAD_BYTES, PING_INTERVAL_SECONDS, SILENCE_SECONDS, Pulse
 from ._state import ProcessState
 from ._tasks import Tasks
-from ._ticker import PATIENCE_SECONDS, Ticker
+from ._ticker import PATIENCE_SECONDS, PATIENCE_SECONDS_PER_KEY, Ticker
 from ._windows import transfer_millis
 
 NEXT_ADDRESS_SECONDS = 1
@@ -195,7 +195,7 @@ class Pipeline:
                 if not attempt.bypasses_limit:
                     if not self._limit.fits(attempt.size):
                         break
-                    attempt.number = self._limit.sent(attempt.size)
+                    attempt.number = self._limit.sent(attempt.keys, attempt.size)
                 batch.append(attempt)
                 batch_bytes += attempt.size
             if newest_first:
@@ -235,6 +235,7 @@ class Pipeline:
                 attempt.overdue_at = overdue_at  # A page of a scan or a watch takes long at a healthy node too.
             elif attempt.operation in TRANSACTIONS:
                 attempt.overdue_at = overdue_at + transfer_millis(attempt.size, state.request_bytes, len(state.ring.members)) / 1000
+                attempt.overdue_at += attempt.keys * PATIENCE_SECONDS_PER_KEY
                 if attempt.operation == "transact_write":
                     attempt.request += _start_time(self._node_millis(now) - int(1000 * (now - attempt.began)))
             if attempt.operation in _UNARY_METHODS:
@@ -291,7 +292,7 @@ class Pipeline:
                 continue
             succeeded = outcome.HasField(attempt.operation)
             if attempt.number:
-                self._limit.answered(attempt.number, attempt.size, succeeded=succeeded)
+                self._limit.answered(attempt.number, attempt.keys, attempt.size, succeeded=succeeded)
             if succeeded:
                 attempt.end(getattr(outcome, attempt.operation))
             else:
@@ -349,7 +350,7 @@ class Pipeline:
         self._unary_calls -= 1
         if attempt.number:
             self._limit.advance(time.monotonic(), self.pulse.round_trip_seconds)
-            self._limit.answered(attempt.number, attempt.size, succeeded=succeeded)
+            self._limit.answered(attempt.number, attempt.keys, attempt.size, succeeded=succeeded)
             self._events.on_change()
         self._close_if_retired()
 

@@ -10,6 +10,7 @@ from ._pulse import PING_AFTER_SECONDS, Pulse
 
 TICK_SECONDS = PING_AFTER_SECONDS
 PATIENCE_SECONDS = 0.5  #: A get waits this long for a healthy node, and a write that may be repeated for a stalled one.
+PATIENCE_SECONDS_PER_KEY = 0.01  #: A healthy node takes longer for a transaction of more keys, and a needless hedge doubles its work.
 MAX_STEP_SECONDS = 0.05  #: A tick that a blocked event loop has delayed adds at most this to the silence of a node.
 
 

@@ -18,7 +18,9 @@ export interface Attempt extends Queued<Attempt> {
   readonly request: Request;
   /** The payload of the request. */
   readonly bytes: number;
-  /** Unary calls and the calls of a lease neither count towards the limit of a stream nor wait for it. */
+  /** Only a transaction has more than one. */
+  readonly keys: number;
+  /** Pages and the calls of a lease neither count towards the limit of a stream nor wait for it. */
   readonly bypassesLimit: boolean;
   /** Its number in the limit of its stream, or 0 if it does not count. */
   limitNumber: number;

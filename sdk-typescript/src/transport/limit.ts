@@ -7,7 +7,8 @@ const QUEUE_MILLIS = 250;
  * many bytes of requests, unanswered as have succeeded in the last 250 ms plus a round trip. By Little's law, that keeps
  * a queue of 250 ms on a full line or at a busy node.
  *
- * Calls are numbered from 1 in the order of their sending. This class reads no clock.
+ * A transaction counts as one call for each of its keys, since it costs the node as much. Calls are numbered from 1 in
+ * the order of their sending. This class reads no clock.
  */
 export class SendLimit {
   private calls = 0;
@@ -34,7 +35,10 @@ export class SendLimit {
     this.decayedAt = nowMillis;
   }
 
-  /** A request that is larger than the limit leaves alone. */
+  /**
+   * A request that is larger than the limit leaves alone. Its keys do not matter yet, or lighter calls would starve a
+   * transaction.
+   */
   fits(bytes: number): boolean {
     if (this.calls === 0) return true;
     const hasRoom = this.calls < Math.max(MIN_CALLS, this.succeededCalls);
@@ -42,23 +46,23 @@ export class SendLimit {
   }
 
   /** Returns the number of the call. */
-  sent(bytes: number): number {
-    this.calls++;
+  sent(keys: number, bytes: number): number {
+    this.calls += keys;
     this.bytes += bytes;
     return ++this.lastNumber;
   }
 
   /** Notes the node's answer, also if the client has given the attempt up meanwhile. */
-  answered(number: number, bytes: number, succeeded: boolean): void {
+  answered(number: number, keys: number, bytes: number, succeeded: boolean): void {
     if (succeeded) {
-      this.succeededCalls++;
+      this.succeededCalls += keys;
       this.succeededBytes += bytes;
     }
     if (number <= this.releasedNumber) return;
-    this.calls--;
+    this.calls -= keys;
     this.bytes -= bytes;
     if (number > this.pingedNumber) return;
-    this.pingedCalls--;
+    this.pingedCalls -= keys;
     this.pingedBytes -= bytes;
   }
 

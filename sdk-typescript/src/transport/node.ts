@@ -494,7 +494,7 @@ export class Node implements PipelineOwner, Ticking {
       } else {
         attempt.lag = lag;
         attempt.boot = greeting.boot;
-        if (!attempt.bypassesLimit) attempt.limitNumber = limit.sent(attempt.bytes);
+        if (!attempt.bypassesLimit) attempt.limitNumber = limit.sent(attempt.keys, attempt.bytes);
         this.beginWait(attempt);
         if (attempt.request.kind === 'scan' || attempt.request.kind === 'changes') this.deferWait(attempt);
         else this.waiting.add(attempt);

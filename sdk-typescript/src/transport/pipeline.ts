@@ -21,7 +21,7 @@ import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv
 import type { Moment } from '../moment.js';
 import { FULL_SHARE } from '../order.js';
 import { aged, isTransaction, type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
-import { PATIENCE_MILLIS } from '../retry.js';
+import { PATIENCE_MILLIS, PATIENCE_MILLIS_PER_KEY } from '../retry.js';
 import type { Attempt } from './attempt.js';
 import type { Channel } from './channel.js';
 import { Lag, SILENCE_MILLIS } from './lag.js';
@@ -162,7 +162,7 @@ export class Pipeline {
       if (request.kind === 'get' || request.kind === 'query') {
         attempt.overdueAfterMillis = PATIENCE_MILLIS + roundTripMillis;
       } else if (isTransaction(request)) {
-        attempt.overdueAfterMillis = PATIENCE_MILLIS + delayMillis;
+        attempt.overdueAfterMillis = PATIENCE_MILLIS + delayMillis + attempt.keys * PATIENCE_MILLIS_PER_KEY;
       }
       if (request.kind === 'scan') {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
@@ -285,7 +285,7 @@ export class Pipeline {
       if (!attempt) continue;
       const result = resultOf(outcome, this.owner.address);
       const succeeded = !(result instanceof QuorateError);
-      if (attempt.limitNumber) this.limit.answered(attempt.limitNumber, attempt.bytes, succeeded);
+      if (attempt.limitNumber) this.limit.answered(attempt.limitNumber, attempt.keys, attempt.bytes, succeeded);
       attempt.end(result);
       this.inFlight.delete(id);
     }
@@ -310,7 +310,7 @@ export class Pipeline {
         this.unaryCalls.delete(call);
         if (attempt.limitNumber) {
           this.limit.advance(performance.now(), this.lag.roundTripMillis);
-          this.limit.answered(attempt.limitNumber, attempt.bytes, !error);
+          this.limit.answered(attempt.limitNumber, attempt.keys, attempt.bytes, !error);
           this.owner.flushSoon();
         }
         attempt.end(response ?? unaryError(this.owner.address, error!));

@@ -48,6 +48,11 @@ final class AttemptExchange extends Exchange {
     }
 
     @Override
+    protected int keys() {
+        return call.keyCount();
+    }
+
+    @Override
     protected boolean isUrgent() {
         return call.demand == TypeDemand.LEASE;
     }

@@ -147,6 +147,10 @@ abstract class Call<A> implements Runnable {
         return keyBytes.length;
     }
 
+    int keyCount() {
+        return 1;
+    }
+
     /** As of the last {@link #locate}. */
     CallKind callKind() {
         return switch (kind()) {

@@ -255,8 +255,8 @@ public final class QuorateClient implements AutoCloseable {
 
         /**
          * How long a node may send nothing before the client gives its attempts up and asks another, where that is safe; 500 ms. A call that has waited as long at
-         * a node that answers pings at once gets one more attempt. A read or a linearizable compare-and-set is hedged earlier if its node falls quiet or
-         * reports that it limps.
+         * a node that answers pings at once gets one more attempt, and a transaction waits 10 ms longer for each key. A read or a linearizable
+         * compare-and-set is hedged earlier if its node falls quiet or reports that it limps.
          */
         public Builder attemptTimeout(Duration timeout) {
             Options.checkTimeout(requireNonNull(timeout, "timeout"));

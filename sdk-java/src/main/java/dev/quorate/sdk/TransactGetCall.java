@@ -38,7 +38,7 @@ final class TransactGetCall extends TransactionCall<ItemValues> {
 
     @Override
     MessageLite request(AttemptExchange leaving) {
-        leaving.attempt.allowForTransfer(transferMillis(leaving));
+        leaving.attempt.allowForTransaction(keyCount(), transferMillis(leaving));
         return request;
     }
 

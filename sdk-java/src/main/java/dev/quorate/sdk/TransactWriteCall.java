@@ -42,7 +42,7 @@ final class TransactWriteCall extends TransactionCall<List<ActionResult>> {
     /** The start time keeps a node that resumes after a long pause from running the request again (transactions.md M8). */
     @Override
     MessageLite request(AttemptExchange leaving) {
-        leaving.attempt.allowForTransfer(transferMillis(leaving));
+        leaving.attempt.allowForTransaction(keyCount(), transferMillis(leaving));
         long nodeMillis = leaving.attempt.node().connection.nodeMillis(leaving);
         if (nodeMillis == 0) {
             return request;

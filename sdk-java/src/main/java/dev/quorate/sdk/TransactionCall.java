@@ -57,4 +57,9 @@ abstract class TransactionCall<A> extends Call<A> {
     final int requestBytes() {
         return bytes;
     }
+
+    @Override
+    final int keyCount() {
+        return parts.size();
+    }
 }

@@ -8,6 +8,9 @@ import java.util.concurrent.TimeUnit;
  * @param <N> a node
  */
 public final class Attempt<N extends Target> {
+    /** A healthy node takes longer for more keys, and a needless second attempt doubles its work. */
+    private static final long MILLIS_PER_KEY = 10;
+
     final N node;
     final boolean isHedge;
     final long startNanos;
@@ -16,7 +19,7 @@ public final class Attempt<N extends Target> {
     boolean open = true;
     boolean sent;
     long sentAtNanos;
-    long transferNanos;
+    long extraNanos;
 
     Attempt(N node, boolean isHedge, long startNanos) {
         this.node = node;
@@ -38,9 +41,9 @@ public final class Attempt<N extends Target> {
         return startNanos;
     }
 
-    /** For a transaction that is leaving: it is overdue so much later. The window of a write covers that by itself. */
-    public void allowForTransfer(long millis) {
-        transferNanos = TimeUnit.MILLISECONDS.toNanos(millis);
+    /** For a transaction that is leaving: its keys and its transfer make it overdue later. The window of a write covers its transfer by itself. */
+    public void allowForTransaction(int keys, long transferMillis) {
+        extraNanos = TimeUnit.MILLISECONDS.toNanos(keys * MILLIS_PER_KEY + transferMillis);
     }
 
     boolean isUnanswered() {

@@ -712,7 +712,7 @@ public final class Attempts<N extends Target> {
     private @Nullable N secondOpinion(Attempt<N> attempt, long nowNanos) {
         long overdueNanos = attempt.sentAtNanos
                 + patienceNanos()
-                + attempt.transferNanos
+                + attempt.extraNanos
                 + Math.max(attempt.node.roundTripNanos(), windows == null ? 0 : windows.waitNanos());
         // Any other node would forward a linearizable write to the same coordinator.
         if ((driver.kind().writesOneKey() && driver.isLinearizable())

@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * How much a client may leave unanswered at one node: as many calls, and as many bytes of requests, as have succeeded there in the last 250 ms plus a round
  * trip. By Little's law, that keeps a queue of 250 ms on a full line or at a busy node. The rest waits in the client, where it costs nothing and can still
- * move. The other SDKs have the same rule, and {@code limit-vectors.csv} holds them to it. Not thread-safe.
+ * move. A transaction counts as one call for each of its keys, since it costs the node as much. The other SDKs have the same rule, and
+ * {@code limit-vectors.csv} holds them to it. Not thread-safe.
  */
 public final class SendLimit {
     public static final int MIN_CALLS = 64;
@@ -31,7 +32,7 @@ public final class SendLimit {
         decayedAtNanos = nowNanos;
     }
 
-    /** A request that is larger than the limit leaves alone. */
+    /** A request that is larger than the limit leaves alone. Its keys do not matter yet, or lighter calls would starve a transaction. */
     public boolean fits(int size) {
         return calls == 0
                 || (calls < Math.max(MIN_CALLS, succeededCalls) && bytes + size <= Math.max(MIN_BYTES, succeededBytes));
@@ -59,22 +60,32 @@ public final class SendLimit {
 
         private Stream() {}
 
-        /** Returns the number of the call. */
+        /** Returns the number of a call on one key. */
         public long sent(int size) {
-            count(1, size);
+            return sent(1, size);
+        }
+
+        /** Returns the number of the call. */
+        public long sent(int keys, int size) {
+            count(keys, size);
             return ++lastNumber;
         }
 
-        /** The node has answered, also if the client has given the attempt up meanwhile. */
+        /** For a call on one key. */
         public void answered(long number, int size, boolean succeeded) {
+            answered(number, 1, size, succeeded);
+        }
+
+        /** The node has answered, also if the client has given the attempt up meanwhile. */
+        public void answered(long number, int keys, int size, boolean succeeded) {
             if (succeeded) {
-                succeededCalls++;
+                succeededCalls += keys;
                 succeededBytes += size;
             }
             if (number > releasedNumber) {
-                count(-1, -size);
+                count(-keys, -size);
                 if (number <= pingedNumber) {
-                    pingedCalls--;
+                    pingedCalls -= keys;
                     pingedBytes -= size;
                 }
             }

@@ -185,11 +185,12 @@ final class Dispatcher {
         if (beside == null || exchange.bypassesLimit()) {
             return succeeded -> {};
         }
+        int keys = exchange.keys();
         int size = exchange.size();
-        long number = beside.counted.sent(size);
+        long number = beside.counted.sent(keys, size);
         return succeeded -> {
             limit.advance(loop.nanos(), connection.lag().roundTripNanos());
-            beside.counted.answered(number, size, succeeded);
+            beside.counted.answered(number, keys, size, succeeded);
             if (hasUnsent()) {
                 scheduleFlush();
             }

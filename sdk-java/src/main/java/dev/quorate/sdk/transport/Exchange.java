@@ -79,6 +79,11 @@ public abstract class Exchange {
     /** About that of its request. */
     protected abstract int size();
 
+    /** Its weight in the {@link SendLimit}. Only a transaction has more than one. */
+    protected int keys() {
+        return 1;
+    }
+
     /** Whether it must not wait for other calls, as those of a lease. */
     protected abstract boolean isUrgent();
 

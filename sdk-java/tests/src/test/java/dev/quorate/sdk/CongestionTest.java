@@ -85,6 +85,29 @@ class CongestionTest {
     }
 
     @Test
+    void aTransactionWeighsAsMuchAsItsKeys() {
+        connect(true);
+        var commits = IntStream.range(0, 10)
+                .mapToObj(i -> {
+                    Transaction transaction = client.transaction().delete(bucket, "slow");
+                    for (int key = 1; key < 30; key++) {
+                        transaction = transaction.delete(bucket, "k" + key);
+                    }
+                    return transaction.commitAsync();
+                })
+                .toList();
+        probe.awaitNode(node.address(), Node::isBackedUp);
+        await().until(() -> node.commits.size() >= 3);
+        assertThat(bucket.scan().iterator().hasNext()).isFalse();
+        assertThat(node.commits).hasSize(3);
+
+        resumed.complete(null);
+
+        commits.forEach(CompletableFuture::join);
+        assertThat(node.commits).hasSize(10);
+    }
+
+    @Test
     void callsThatWaitForALockedKeyHoldUpNoOthers() {
         connect(false);
         slowGets(1000, Duration.ofSeconds(30));

@@ -181,7 +181,7 @@ class LateNodeTest implements Closeable {
     }
 
     @Test
-    void aLargeTransactionIsOverdueAfterItsTransferAndItsHedgeHasTheTimeOfItsOwnNode() {
+    void aLargeTransactionIsOverdueAfterItsKeysAndItsTransferAndItsHedgeHasTheTimeOfItsOwnNode() {
         cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
         builder.attemptTimeout(Duration.ofMillis(500));
         sick.resumePongs();
@@ -190,10 +190,14 @@ class LateNodeTest implements Closeable {
         connect();
         bucket.put("k", "v");
         greet(fit);
-        var commit = client.transaction().put(bucket, "k", "v".repeat(300_000)).commitAsync();
+        Transaction transaction = client.transaction().put(bucket, "k", "v".repeat(300_000));
+        for (int key = 1; key < 20; key++) {
+            transaction = transaction.delete(bucket, "k" + key);
+        }
+        var commit = transaction.commitAsync();
         await().until(() -> sick.commits.size() == 1);
 
-        answerPings(sick, 7);
+        answerPings(sick, 9);
         assertNextAttemptAfter(BETWEEN_PINGS);
         commit.join();
 

@@ -16,7 +16,7 @@ class SendLimitTest {
     @Test
     void agreesWithTheVectorsOfAllSdks() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("../../integration-tests/sdk-conformance/limit-vectors.csv"));
-        assertThat(lines).hasSizeGreaterThan(50).startsWith("event,millis,first,last,size,fits");
+        assertThat(lines).hasSizeGreaterThan(50).startsWith("event,millis,first,last,size,fits,keys");
         long roundTripNanos = 0;
         for (String line : lines.subList(1, lines.size())) {
             String[] fields = line.split(",", -1);
@@ -34,6 +34,7 @@ class SendLimitTest {
 
     private void play(String[] fields, String line) {
         int size = fields[4].isEmpty() ? 0 : Integer.parseInt(fields[4]);
+        int keys = fields[6].isEmpty() ? 1 : Integer.parseInt(fields[6]);
         switch (fields[0]) {
             case "fits" -> assertThat(limit.fits(size)).as(line).isEqualTo(fields[5].equals("1"));
             case "pinged" -> stream.pinged();
@@ -41,9 +42,9 @@ class SendLimitTest {
             default -> {
                 for (long number = Long.parseLong(fields[2]); number <= Long.parseLong(fields[3]); number++) {
                     if (fields[0].equals("sent")) {
-                        assertThat(stream.sent(size)).isEqualTo(number);
+                        assertThat(stream.sent(keys, size)).isEqualTo(number);
                     } else {
-                        stream.answered(number, size, fields[0].equals("succeeded"));
+                        stream.answered(number, keys, size, fields[0].equals("succeeded"));
                     }
                 }
             }
