@@ -96,13 +96,25 @@ public abstract class OwnNodesCommand extends KvctlCommand {
         return cluster;
     }
 
+    /** With the proxy between the nodes, for a command whose other clusters have none. */
+    protected final RunningCluster startProxied(Path folder, int nodes, Path launcher)
+            throws IOException, InterruptedException {
+        RunningCluster cluster = prepare(folder, new LocalCluster.Shape(nodes, heap, true), shape(), launcher);
+        startEmpty(cluster);
+        return cluster;
+    }
+
     /** For a measurement that changes the files of the nodes before {@link #startEmpty}. */
     protected final RunningCluster prepare(int nodes) throws IOException {
         return prepare(directory(spec().name()), nodes, shape(), launcher());
     }
 
     final RunningCluster prepare(Path folder, int nodes, ClusterShape shape, Path launcher) throws IOException {
-        LocalCluster.Shape size = new LocalCluster.Shape(nodes, heap, breaksNodes());
+        return prepare(folder, new LocalCluster.Shape(nodes, heap, breaksNodes()), shape, launcher);
+    }
+
+    private RunningCluster prepare(Path folder, LocalCluster.Shape size, ClusterShape shape, Path launcher)
+            throws IOException {
         return RunningCluster.prepare(new ClusterFolder(folder), size, shape, overrides(), launcher, this::say);
     }
 

@@ -20,6 +20,7 @@ import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.snapshot.SnapshotParts;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -174,6 +175,21 @@ public final class RunningCluster implements AutoCloseable {
         setup.kvctl(nodes().get(0), arguments);
         if (arguments[0].equals("bucket")) {
             awaitRing();
+        }
+    }
+
+    /** Runs a command of {@code kvctl dev} on this cluster, such as one that causes a fault. */
+    public void dev(Terminal terminal, List<String> words) {
+        List<String> arguments = new ArrayList<>(List.of("dev"));
+        arguments.addAll(words);
+        arguments.addAll(List.of("--dir", folder.root().toString()));
+        KvctlRun run =
+                KvctlRun.of(terminal.environment(), terminal.workingDirectory(), arguments.toArray(String[]::new));
+        if (run.exitCode() != 0) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "'kvctl dev " + String.join(" ", words) + "' failed: " + run.err(),
+                    "see 'kvctl dev " + words.get(0) + " --help'");
         }
     }
 

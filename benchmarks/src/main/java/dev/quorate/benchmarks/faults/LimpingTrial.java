@@ -1,6 +1,5 @@
 package dev.quorate.benchmarks.faults;
 
-import dev.quorate.benchmarks.cluster.KvctlRun;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.Recording;
@@ -12,7 +11,6 @@ import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.TypeName;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +44,7 @@ final class LimpingTrial {
     /** Latencies count from just before the fault until just before its end. Failures also count while the nodes recover. */
     LimpingRound under(DevFault fault, Duration duration) throws IOException, InterruptedException {
         forget();
-        dev(fault.words());
+        cluster.dev(terminal, fault.words());
         String status = watch(duration);
         Map<TypeName, Recording.Interval> during = take();
         heal();
@@ -65,7 +63,7 @@ final class LimpingTrial {
     }
 
     private void heal() throws IOException, InterruptedException {
-        dev(List.of("heal"));
+        cluster.dev(terminal, List.of("heal"));
         for (ClusterFile.Node node : cluster.nodes()) {
             if (LocalCluster.paused(node)) {
                 cluster.cluster().resume(node);
@@ -82,20 +80,6 @@ final class LimpingTrial {
                         "measure on a quiet machine, or with a lower --rate");
             }
         } while (cluster.metrics().sum("share_ratio") < cluster.nodes().size());
-    }
-
-    private void dev(List<String> words) {
-        List<String> arguments = new ArrayList<>(List.of("dev"));
-        arguments.addAll(words);
-        arguments.addAll(List.of("--dir", cluster.folder().root().toString()));
-        KvctlRun run =
-                KvctlRun.of(terminal.environment(), terminal.workingDirectory(), arguments.toArray(String[]::new));
-        if (run.exitCode() != 0) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "'kvctl dev " + String.join(" ", words) + "' failed: " + run.err(),
-                    "see 'kvctl dev " + words.get(0) + " --help'");
-        }
     }
 
     private void forget() {

@@ -9,59 +9,111 @@ import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.compare.EtcdCluster;
 import dev.quorate.benchmarks.compare.EtcdTarget;
 import dev.quorate.benchmarks.compare.OtherStore;
-import dev.quorate.benchmarks.load.BenchKey;
-import dev.quorate.benchmarks.load.KeyDistribution;
-import dev.quorate.benchmarks.load.Load;
+import dev.quorate.benchmarks.features.TransactionStore.Kind;
 import dev.quorate.benchmarks.load.LoadOptions;
-import dev.quorate.benchmarks.load.Loads;
-import dev.quorate.benchmarks.load.Measurement;
-import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.PipelineTarget;
-import dev.quorate.benchmarks.load.Ratio;
-import dev.quorate.benchmarks.load.ServerProcesses;
-import dev.quorate.benchmarks.load.Target;
-import dev.quorate.benchmarks.load.Turns;
-import dev.quorate.benchmarks.report.Spread;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares transactions with linearizable puts in one cluster, and with the transactions of etcd. All take short turns, so that they meet the same machine. */
+/** Compares transactions with linearizable puts, with those of another build, and with those of etcd. All take short turns, so that they meet the same machine. */
 @Command(
         name = "transactions",
-        description = "Compare transactions with linearizable puts on three nodes, and with those of etcd.",
-        footer = {"", "Example:", "  kvctl bench transactions --etcd etcd"})
+        description = "Compare transactions on three nodes with linearizable puts, with another build, and with etcd.",
+        footer = {
+            "",
+            "The case 'busy' has --in-flight writes of existing keys in flight, and 'lone' has one. The case 'fresh' is like 'busy', but each"
+                    + " write takes new keys. In 'distant', a proxy delays the links between the nodes, but not those of the client. It makes"
+                    + " one write at a time, of existing and of new keys, in at most "
+                    + BenchTransactionsCommand.MAX_DISTANT_ROUNDS + " rounds, and without etcd.",
+            "",
+            "The warm-up goes on in steps of 5 s, until the compilers use less than 3 %% of the nodes' processor time and the throughput"
+                    + " rises by less than 3 %%. The report says whether that happened within --warm-up.",
+            "",
+            "Examples:",
+            "  kvctl bench transactions --etcd etcd",
+            "  kvctl bench transactions --versus ../quorate-before --cases busy,lone",
+            "  kvctl bench transactions --cases distant --sizes 1,2"
+        })
 public final class BenchTransactionsCommand extends OwnNodesCommand {
+    /** The delays make up nearly all of the latency, so the rounds hardly differ. */
+    static final int MAX_DISTANT_ROUNDS = 5;
+
+    /** For the same reason, the first tier of the compilers is enough. */
+    private static final Duration MAX_DISTANT_WARM_UP = Duration.ofSeconds(10);
+
+    /** A turn holds at least two transactions of ten round trips. */
+    private static final int MIN_TURN_ROUND_TRIPS = 20;
+
+    /** Ten of them fit into the usual timeout. */
+    private static final long MAX_ROUND_TRIP_MILLIS = 200;
+
+    private static final int MAX_SIZE = 128;
     private static final int NODES = 3;
     private static final String BUCKET = "accounts";
     private static final byte[] VALUE = LoadOptions.value(100);
-    private static final Duration SETTLE = Duration.ofMillis(100);
-    private static final List<Integer> SIZES = List.of(1, 2, 10);
+
+    /** Named as on the command line. */
+    enum Case {
+        busy,
+        lone,
+        fresh,
+        distant
+    }
+
+    @Option(
+            names = "--versus",
+            paramLabel = "FOLDER",
+            description = "Also start three nodes of the build whose launcher kvnode is in this folder.")
+    private @Nullable Path other;
 
     @Option(names = "--etcd", paramLabel = "PROGRAM", description = "Also start three nodes of this etcd, on loopback.")
     private @Nullable String etcdProgram;
 
     @Option(
+            names = "--cases",
+            paramLabel = "CASE",
+            split = ",",
+            defaultValue = "busy,lone,fresh,distant",
+            description = "Cases to measure. Default: ${DEFAULT-VALUE}.")
+    private Set<Case> cases;
+
+    @Option(
+            names = "--sizes",
+            paramLabel = "NUMBER",
+            split = ",",
+            defaultValue = "1,2,10",
+            description = "Keys of each transaction; 1 stands for a plain put. Default: ${DEFAULT-VALUE}.")
+    private Set<Integer> sizes;
+
+    @Option(
             names = "--keys",
             paramLabel = "NUMBER",
-            description = "Keys from which each transaction draws its own. Default: ${DEFAULT-VALUE}.")
+            description = "Existing keys, from which each write draws its own. Default: ${DEFAULT-VALUE}.")
     private long keys = 20_000;
 
     @Option(
             names = "--in-flight",
             paramLabel = "NUMBER",
-            description = "Operations in flight. Default: ${DEFAULT-VALUE}.")
+            description = "Writes in flight in the cases busy and fresh. Default: ${DEFAULT-VALUE}.")
     private int inFlight = 64;
+
+    @Option(
+            names = "--round-trip",
+            paramLabel = "DURATION",
+            defaultValue = "30ms",
+            description = "Round trip between any two nodes in the case distant. Default: ${DEFAULT-VALUE}.")
+    private Duration roundTrip;
 
     @Option(names = "--rounds", paramLabel = "NUMBER", description = "Number of rounds. Default: ${DEFAULT-VALUE}.")
     private int rounds = 15;
@@ -75,139 +127,164 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
 
     @Option(
             names = "--warm-up",
-            paramLabel = "NUMBER",
-            description = "Rounds that do not count. Default: ${DEFAULT-VALUE}.")
-    private int warmUp = 25;
+            paramLabel = "DURATION",
+            defaultValue = "3m",
+            description = "Longest warm-up of each build, for existing and for new keys. Default: ${DEFAULT-VALUE}.")
+    private Duration warmUp;
 
-    /** @param size the keys of a transaction; 1 stands for a plain put */
-    private record Case(
-            boolean ofEtcd, int size, int inFlight, Target target, ServerProcesses servers, List<Measurement> rounds) {
-        boolean hasLoadOf(Case other) {
-            return size == other.size && inFlight == other.inFlight;
-        }
-
-        String name() {
-            return (ofEtcd ? "etcd, " : "") + (size == 1 ? "put" : "transaction of " + size + " keys");
-        }
-    }
-
-    /** Each operation is a transaction that puts so many keys, which it draws itself. */
-    private record Puts(int size, long keys, BiConsumer<List<byte[]>, Target.Completion> transaction)
-            implements Target {
-        @Override
-        public void start(Operation operation, byte[] key, Completion completion) {
-            transaction.accept(
-                    ThreadLocalRandom.current()
-                            .longs(0, keys)
-                            .distinct()
-                            .limit(size)
-                            .mapToObj(BenchKey::of)
-                            .toList(),
-                    completion);
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private final List<Case> cases = new ArrayList<>();
+    private final List<TransactionTable.Row> rows = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
 
     @Override
     protected ExitCode run() throws Exception {
-        require(
-                rounds >= 1 && keys >= 10 && warmUp >= 0,
-                "--rounds must be at least 1, --keys at least 10, and --warm-up at least 0");
+        checkOptions();
+        Path theirs = other == null ? null : launcherIn(other);
+        if (hasNearCase()) {
+            measureNear(theirs);
+        }
+        if (cases.contains(Case.distant)) {
+            measureDistant(theirs);
+        }
+        TransactionTable table = new TransactionTable(rows, roundTrip);
+        JsonObject json = document();
+        json.add("cases", table.json());
+        json.add("notes", Json.strings(notes));
+        return report(
+                json,
+                format(
+                        "Three nodes, %d keys, values of %d B; medians of the rounds, and the geometric means of their ratios.\n\n%s\n%s\n",
+                        keys, VALUE.length, table.text(), String.join("\n", notes)));
+    }
+
+    private void checkOptions() {
+        require(!cases.isEmpty() && !sizes.isEmpty(), "--cases and --sizes each need a value");
+        require(rounds >= 1, "--rounds must be at least 1, not " + rounds);
+        sizes.forEach(
+                size -> require(size >= 1 && size <= MAX_SIZE, "--sizes must be 1 to " + MAX_SIZE + ", not " + size));
+        LoadOptions.checkKeys("--keys", keys);
+        int largest = Collections.max(sizes);
+        require(keys >= largest, "--keys must be at least " + largest + ", the largest of --sizes, not " + keys);
         LoadOptions.checkInFlight(inFlight);
-        Path folder = directory("transactions");
+        long millis = roundTrip.toMillis();
+        // The proxy delays each direction by whole milliseconds.
+        require(
+                millis >= 2 && millis <= MAX_ROUND_TRIP_MILLIS && millis % 2 == 0,
+                "--round-trip must be an even number of milliseconds from 2 to " + MAX_ROUND_TRIP_MILLIS + ", not "
+                        + millis);
+        require(
+                cases.contains(Case.distant) || !hasOption("--round-trip"),
+                "--round-trip applies only to distant nodes; add distant to --cases");
+        require(
+                hasNearCase() || etcdProgram == null,
+                "etcd does not run in the case distant; add busy, lone or fresh to --cases");
+    }
+
+    private boolean hasNearCase() {
+        return cases.stream().anyMatch(each -> each != Case.distant);
+    }
+
+    private void measureNear(@Nullable Path theirLauncher) throws IOException, InterruptedException {
         try (EtcdCluster etcd = etcdProgram == null
                         ? null
-                        : new EtcdCluster(
-                                folder.resolveSibling(folder.getFileName() + "-etcd"),
-                                OtherStore.program(terminal(), etcdProgram));
-                RunningCluster cluster = start(folder, NODES)) {
-            cluster.administer("bucket", "create", BUCKET, "--type", "linearizable");
-            if (etcd != null) {
-                etcd.start();
+                        : new EtcdCluster(folder("-etcd"), OtherStore.program(terminal(), etcdProgram));
+                RunningCluster ours = start(folder(""), NODES);
+                RunningCluster theirs =
+                        theirLauncher == null ? null : start(folder("-other"), NODES, shape(), theirLauncher);
+                PipelineTarget ourClient = clientOf(ours);
+                PipelineTarget theirClient = theirs == null ? null : clientOf(theirs);
+                EtcdTarget etcdClient = etcd == null ? null : startedClientOf(etcd)) {
+            List<TransactionStore> stores = builds(ours, ourClient, theirs, theirClient);
+            if (etcd != null && etcdClient != null) {
+                fill(etcdClient, keys);
+                stores.add(new TransactionStore(Kind.ETCD, etcdClient, etcdClient::putAll, etcd.processes(), keys));
+                notes.add(etcd.version() + " runs in plaintext.");
             }
-            try (PipelineTarget own =
-                            PipelineTarget.plain(cluster.access(), options().timeout(), BUCKET, VALUE, true);
-                    EtcdTarget other = etcd == null
-                            ? null
-                            : new EtcdTarget(etcd.addresses(), options().timeout(), key -> VALUE)) {
-                addCases(false, own, own::putAll, cluster.processes());
-                if (etcd != null && other != null) {
-                    addCases(true, other, other::putAll, etcd.processes());
-                }
-                new Turns(warmUp, rounds, this::say)
-                        .take(cases, this::measure, (one, measured) -> one.rounds.add(measured));
+            TransactionTurns turns = new TransactionTurns(stores, this::say);
+            List<TransactionLoad> existing = Stream.concat(
+                            cases.contains(Case.busy) ? loads(inFlight, false, false) : Stream.empty(),
+                            cases.contains(Case.lone) ? loads(1, false, false) : Stream.empty())
+                    .distinct()
+                    .toList();
+            if (!existing.isEmpty()) {
+                // Lone writes would take many times as long to make their code hot.
+                List<TransactionLoad> warming = Stream.concat(loads(inFlight, false, false), existing.stream())
+                        .distinct()
+                        .toList();
+                notes.add("With existing keys, " + turns.warmUp(warming, warmUp));
+                rows.addAll(turns.measure(existing, rounds, duration));
             }
-            return report(etcd == null ? "" : " " + etcd.version() + " runs in plaintext.");
+            // New keys come last, because they displace the terms that the nodes keep for the existing ones.
+            if (cases.contains(Case.fresh)) {
+                List<TransactionLoad> fresh = loads(inFlight, true, false).toList();
+                notes.add("With new keys, " + turns.warmUp(fresh, warmUp));
+                rows.addAll(turns.measure(fresh, rounds, duration));
+            }
         }
     }
 
-    private void addCases(
-            boolean ofEtcd,
-            Target plain,
-            BiConsumer<List<byte[]>, Target.Completion> transaction,
-            ServerProcesses servers)
+    /** On clusters of their own, because the proxy would take processor time from the other cases. */
+    private void measureDistant(@Nullable Path theirLauncher) throws IOException, InterruptedException {
+        try (RunningCluster ours = startProxied(folder(""), NODES, launcher());
+                RunningCluster theirs =
+                        theirLauncher == null ? null : startProxied(folder("-other"), NODES, theirLauncher);
+                PipelineTarget ourClient = clientOf(ours);
+                PipelineTarget theirClient = theirs == null ? null : clientOf(theirs)) {
+            TransactionTurns turns = new TransactionTurns(builds(ours, ourClient, theirs, theirClient), this::say);
+            turns.warmUp(loads(inFlight, false, false).toList(), Collections.min(List.of(warmUp, MAX_DISTANT_WARM_UP)));
+            separate(ours);
+            if (theirs != null) {
+                separate(theirs);
+            }
+            rows.addAll(turns.measure(
+                    Stream.concat(loads(1, false, true), loads(1, true, true)).toList(),
+                    Math.min(rounds, MAX_DISTANT_ROUNDS),
+                    Collections.max(List.of(duration, roundTrip.multipliedBy(MIN_TURN_ROUND_TRIPS)))));
+            notes.add("A round trip between distant nodes takes " + roundTrip.toMillis()
+                    + " ms, and the client is close to each of them.");
+        }
+    }
+
+    private void separate(RunningCluster cluster) {
+        String oneWay = roundTrip.toMillis() / 2 + "ms";
+        cluster.dev(terminal(), List.of("disturb", "1", "2,3", "--delay", oneWay));
+        cluster.dev(terminal(), List.of("disturb", "2", "3", "--delay", oneWay));
+    }
+
+    private Stream<TransactionLoad> loads(int users, boolean newKeys, boolean distant) {
+        return sizes.stream().sorted().map(size -> new TransactionLoad(size, users, newKeys, distant));
+    }
+
+    private Path folder(String suffix) {
+        Path folder = directory("transactions");
+        return folder.resolveSibling(folder.getFileName() + suffix);
+    }
+
+    private PipelineTarget clientOf(RunningCluster cluster) throws InterruptedException {
+        cluster.administer("bucket", "create", BUCKET, "--type", "linearizable");
+        return PipelineTarget.plain(cluster.access(), options().timeout(), BUCKET, VALUE, true);
+    }
+
+    private EtcdTarget startedClientOf(EtcdCluster etcd) throws IOException, InterruptedException {
+        etcd.start();
+        return new EtcdTarget(etcd.addresses(), options().timeout(), key -> VALUE);
+    }
+
+    private List<TransactionStore> builds(
+            RunningCluster ours,
+            PipelineTarget ourClient,
+            @Nullable RunningCluster theirs,
+            @Nullable PipelineTarget theirClient)
             throws InterruptedException {
-        fill(plain, keys);
-        for (int users : ofEtcd || inFlight == 1 ? List.of(inFlight) : List.of(inFlight, 1)) {
-            for (int size : users == inFlight ? SIZES : SIZES.subList(0, 2)) {
-                cases.add(new Case(
-                        ofEtcd,
-                        size,
-                        users,
-                        size == 1 ? plain : new Puts(size, keys, transaction),
-                        servers,
-                        new ArrayList<>()));
-            }
+        List<TransactionStore> stores = new ArrayList<>(List.of(filled(Kind.THIS_BUILD, ours, ourClient)));
+        if (theirs != null && theirClient != null) {
+            stores.add(filled(Kind.OTHER_BUILD, theirs, theirClient));
         }
+        return stores;
     }
 
-    private Measurement measure(Case one, int round) throws InterruptedException {
-        Load load = Loads.closed(one.target, one.inFlight, Mix.onlyPuts(), KeyDistribution.uniform.over(keys), round);
-        return Loads.measured(load, one.servers, SETTLE, duration);
-    }
-
-    private ExitCode report(String aboutEtcd) throws IOException, InterruptedException {
-        StringBuilder text = new StringBuilder(format(
-                "Three nodes, %d keys, values of %d B; medians of %d rounds, and the geometric means of their ratios.%s\n\n",
-                keys, VALUE.length, rounds, aboutEtcd));
-        text.append(
-                "|Write|In flight|Op/s|To puts|To etcd|p50, ms|Nodes' CPU, us/op|Failed|\n|---|---|---|---|---|---|---|---|\n");
-        for (Case one : cases) {
-            text.append(format(
-                    "|%s|%d|%.0f|%s|%s|%.2f|%.0f|%d|\n",
-                    one.name(),
-                    one.inFlight,
-                    Spread.median(one.rounds, Measurement::throughput),
-                    ratio(
-                            one,
-                            other -> other.size == 1 && other.ofEtcd == one.ofEtcd && other.inFlight == one.inFlight),
-                    ratio(one, other -> other.ofEtcd && other.hasLoadOf(one)),
-                    Spread.median(one.rounds, Measurement::p50Micros) / 1000,
-                    Spread.median(one.rounds, Measurement::serverCpuMicros),
-                    one.rounds.stream().mapToLong(Measurement::failed).sum()));
-        }
-        JsonObject json = document();
-        json.add("cases", Json.array(cases, one -> {
-            JsonObject each = new JsonObject();
-            each.addProperty("name", one.name());
-            each.addProperty("inFlight", one.inFlight);
-            each.add("rounds", Json.array(one.rounds, Measurement::json));
-            return each;
-        }));
-        return report(json, text.toString());
-    }
-
-    /** Empty if no other case is such a base. */
-    private String ratio(Case one, Predicate<Case> isBase) {
-        return cases.stream()
-                .filter(other -> isBase.test(other) && !other.name().equals(one.name()))
-                .map(other -> Ratio.byTurns(one.rounds, other.rounds, Measurement::throughput)
-                        .text())
-                .findFirst()
-                .orElse("");
+    private TransactionStore filled(Kind kind, RunningCluster cluster, PipelineTarget client)
+            throws InterruptedException {
+        fill(client, keys);
+        return new TransactionStore(kind, client, client::putAll, cluster.processes(), keys);
     }
 }

@@ -5,6 +5,7 @@ import dev.quorate.benchmarks.load.Margin;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.load.Turns;
+import dev.quorate.benchmarks.load.WarmUp;
 import dev.quorate.benchmarks.suite.VersusResult.Row;
 import dev.quorate.benchmarks.suite.VersusResult.Sample;
 import java.time.Duration;
@@ -20,9 +21,6 @@ import java.util.function.Consumer;
 record VersusTurns(SuiteTargets ours, SuiteTargets theirs, Duration turn, Consumer<String> progress) {
     /** The load on one build in a round of the warm-up, which the cases share. */
     private static final Duration WARM_UP_ROUND = Duration.ofMillis(2880);
-
-    /** The part of the nodes' processor time below which compilers no longer distort it. */
-    private static final double QUIET_COMPILERS = 0.03;
 
     /** Long enough for hundreds of megabytes, of which each thread's figure may miss one. */
     private static final Duration COUNTED_TURN = Duration.ofSeconds(2);
@@ -47,7 +45,7 @@ record VersusTurns(SuiteTargets ours, SuiteTargets theirs, Duration turn, Consum
                             (side, only) -> take(side, side.row.rate(), each, seed),
                             (side, sample) -> side.kept.add(sample));
             if (Math.max(last.mean(Row::ours, Sample::compilers), last.mean(Row::theirs, Sample::compilers))
-                    < QUIET_COMPILERS) {
+                    < WarmUp.MAX_COMPILER_SHARE) {
                 return;
             }
         }

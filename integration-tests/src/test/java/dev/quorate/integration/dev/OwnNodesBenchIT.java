@@ -119,6 +119,25 @@ final class OwnNodesBenchIT {
         judgeRows(report, " +- ", 4);
     }
 
+    /** The other build is this one again. No write can be faster than one round trip, however busy the machine is. */
+    @Test
+    void transactionsAreMeasuredBesideAnotherBuildAndOnDistantNodes() throws Exception {
+        String small = "bench transactions --sizes=1,2 --keys=200 --in-flight=8 --rounds=1 --warm-up=1s --timeout=30s";
+
+        String near = launch("kvctl", small + " --cases=busy,lone,fresh --versus=" + REPOSITORY, Map.of());
+        String distant = launch("kvctl", small + " --cases=distant", Map.of());
+
+        assertThat(near).contains("|To the other|", "|p50 to the other|", "|transaction of 2 new keys|8|the other|");
+        judgeRows(near, "|this build|", 6);
+        judgeRows(near, "|the other|", 6);
+        judgeRows(distant, "|distant ", 4);
+        assertThat(distant).contains("|Round trips|Failed|");
+        assertThat(distant.lines().filter(line -> line.startsWith("|distant ")))
+                .allMatch(row -> row.matches(".*\\|[1-9][0-9]*\\.[0-9]\\|[^|]+\\|") || row.contains("STALLED_TURN"));
+        assertThat(folder.resolve(".quorate/transactions")).doesNotExist();
+        assertThat(folder.resolve(".quorate/transactions-other")).doesNotExist();
+    }
+
     @Test
     void compareMeasuresEveryStoreAndDrawsTheSameChartFromTheSavedResult() throws Exception {
         assumeTrue(succeeds("valkey-server --version && etcd --version"), "needs valkey-server and etcd");
@@ -222,6 +241,10 @@ final class OwnNodesBenchIT {
         if (name.startsWith("etcd")) {
             // Its nodes elect another leader after a second of silence.
             return Set.of("UNAVAILABLE", "DEADLINE_EXCEEDED")::contains;
+        }
+        if (name.matches("(distant )?(put|transaction) ?.*")) {
+            // A turn of 'bench transactions' is short enough to pass without an answer.
+            return starvationOf("linearizable").or("STALLED_TURN"::equals);
         }
         // Their owners may be unable to tell what became of an attempt that the SDK has given up.
         boolean mayLoseOutcomes = name.startsWith("linearizable") || name.startsWith("counter");
