@@ -38,6 +38,9 @@ final class KilledClustersIT {
     /** In the archives, the ports of node N are this plus 10 N for clients, and the next two for peers and admins. */
     private static final int ARCHIVED_PORTS = 11_400;
 
+    /** The same for the archive of a development cluster. */
+    private static final int DEV_PORTS = 7_390;
+
     private static final String PERMISSION = "  migrateTo: " + Feature.LATEST_LEVEL + "\n";
 
     @TempDir
@@ -105,6 +108,12 @@ final class KilledClustersIT {
 
             try (QuorateClient client = cluster.client()) {
                 Bucket<String> bank = client.bucket("bank", Codec.utf8());
+                assertThat(Starvation.outlast(() -> bank.get("to3")).value())
+                        .as("locked at 35 by a commit that has resolved its other key")
+                        .isEqualTo("42");
+                assertThat(Starvation.outlast(() -> bank.get("to29")).value())
+                        .as("locked at 21 by a run that has not committed")
+                        .isEqualTo("21");
                 for (int pair = 0; pair < 32; pair++) {
                     String from = "from" + pair;
                     String to = "to" + pair;
@@ -120,6 +129,26 @@ final class KilledClustersIT {
                             .containsExactly(-received - 7, received + 7);
                 }
             }
+        }
+    }
+
+    /** Three nodes of {@code kvctl dev up}, amid transfers between 100 accounts. */
+    @Test
+    void aBankThatWasKilledAmidTransfersHasItsTotal() throws Exception {
+        try (Cluster cluster = unpack("bank", 3, "", DEV_PORTS)) {
+            cluster.startWithoutUpgrade();
+            // The client must not learn the archived ports, at which a developer's own cluster may listen.
+            sparingly("all rings have the new addresses")
+                    .until(() -> cluster.nodes().stream()
+                            .flatMap(node -> node.cluster().getMembersList().stream())
+                            .allMatch(member -> cluster.seeds().contains(member.getClientAddress())));
+            assertKeepsItsLevelUntilTheUpgrade(cluster);
+
+            Map<String, String> balances = contentsOf(cluster, "bank");
+            assertThat(balances).hasSize(100);
+            assertThat(balances.values().stream().mapToLong(Long::parseLong).sum())
+                    .as("the sum of %s", balances)
+                    .isEqualTo(10_000);
         }
     }
 
@@ -155,12 +184,17 @@ final class KilledClustersIT {
         return values;
     }
 
+    private Cluster unpack(String name, int nodes, String storage) throws IOException, InterruptedException {
+        return unpack(name, nodes, storage, ARCHIVED_PORTS);
+    }
+
     /**
      * The nodes keep their own files, but get free ports.
      *
      * @param storage more lines of that section
      */
-    private Cluster unpack(String name, int nodes, String storage) throws IOException, InterruptedException {
+    private Cluster unpack(String name, int nodes, String storage, int archivedPorts)
+            throws IOException, InterruptedException {
         Cluster cluster =
                 Cluster.prepare(folder, ClusterPlan.plaintext(nodes, Trial.SEED).inThisJvm());
         Path archive = ThisRelease.CHECKOUT.resolve("integration-tests/src/test/data/killed-" + name + ".tar.gz");
@@ -169,7 +203,7 @@ final class KilledClustersIT {
         for (ClusterNode node : cluster.nodes()) {
             String yaml = Files.readString(node.configuration()).replace("storage:\n", "storage:\n" + storage);
             for (ClusterNode member : cluster.nodes()) {
-                int first = ARCHIVED_PORTS + 10 * member.number();
+                int first = archivedPorts + 10 * member.number();
                 yaml = yaml.replace(":" + first, ":" + member.clientPort())
                         .replace(":" + (first + 1), ":" + member.peerPort())
                         .replace(":" + (first + 2), ":" + member.adminPort());
