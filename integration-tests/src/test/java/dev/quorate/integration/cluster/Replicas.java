@@ -35,9 +35,14 @@ public final class Replicas {
     }
 
     public static InspectKeyResponse inspect(ClusterNode asked, String key) {
+        return inspect(asked, "default", key);
+    }
+
+    public static InspectKeyResponse inspect(ClusterNode asked, String bucket, String key) {
         return asked.askAdmin(channel -> InspectServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(Patience.LIMIT)
                 .inspectKey(InspectKeyRequest.newBuilder()
+                        .setBucket(bucket)
                         .setKey(ByteString.copyFromUtf8(key))
                         .build()));
     }
