@@ -102,13 +102,14 @@ class Level11TransactionTracesTest extends TransactionTracesTest {
     @Test
     void aLateCommitOfABegunRunStaysOut() {
         Runnable decide = world.park(D, Decide.class);
-        world.start(D, "t", TRANSFER);
+        var late = world.commit(D, "t", TRANSFER);
         world.nodes.moveClocks(AGE);
         assertThat(world.get("x")).isEqualTo("10");
         world.raiseLevel(A, B, C, D, E);
         world.nodes.moveClocks(AGE.negated());
         decide.run();
-        assertThat(world.get("x", "y")).isIn("10 10", "9 11");
+        assertThat(world.get("x", "y")).isEqualTo("10 10");
+        assertThat(failureOf(late).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
     }
 
     @Test

@@ -13,7 +13,7 @@ class TransactionMistakesTest {
         M1_A_RUN_HAS_NO_DIGEST(() -> new TwoRoundCommitTracesTest().twoTransactionsWithOneIdDoNotShareTheirIntents()),
         M2_CHECKS_TAKE_NO_LOCK(() -> new TransactionTracesTest().ofTwoTransactionsThatCheckEachOthersKeyOneFails()),
         M3_A_GET_IGNORES_THE_INTENT(() -> new TransactionTracesTest().aGetSeesACommitWhoseKeyIsStillLocked()),
-        M3_A_SCAN_IGNORES_THE_INTENT(() -> new TransactionTracesTest().soDoesAScan()),
+        M3_A_SCAN_IGNORES_THE_INTENT(() -> new Level11TransactionTracesTest().soDoesAScan()),
         M3_A_WRITE_IGNORES_THE_INTENT(() -> new TransactionTracesTest().aPlainWriteBuildsOnSuchACommit()),
         M3_A_LOCKED_VALUE_EXPIRES(() -> new TransactionTracesTest().aCommitOutlivesTheValueThatItReplaces()),
         M3_A_LOCKED_TOMBSTONE_IS_COLLECTED(() -> new TransactionTracesTest().aNewKeyIsNotCollectedWhileItIsLocked()),
@@ -40,7 +40,7 @@ class TransactionMistakesTest {
         M6_A_RESTART_OVERTAKES_ITS_DROPS(() -> new TransactionTracesTest().aBurstThatFitsIntoItsTimeoutCommitsWhole()),
         M6_A_FAILED_LOCK_KEEPS_ITS_TURN(
                 () -> new TransactionTracesTest().aLockWhoseConditionFailsLeavesTheKeyToTheOthers()),
-        M6_A_RETRY_IS_NOT_LATE(() -> new TransactionTracesTest().overloadedKeysGoOnCommitting()),
+        M6_A_RETRY_IS_NOT_LATE(() -> new Level11TransactionTracesTest().overloadedKeysGoOnCommitting()),
         M6_ONE_RIVAL_IS_AN_OVERLOAD(() -> new TransactionTracesTest().aLateLockKeepsItsTurnInAShortQueue()),
         M6_CLIENTS_CHOOSE_THEIR_AGE(() -> new TransactionTracesTest().aStartTimeInThePastWoundsNoEarlierRun()),
         M6_THE_TIMEOUT_COUNTS_FROM_THE_FIRST_READER(
@@ -108,7 +108,7 @@ class TransactionMistakesTest {
         AN_UNLOCKED_VALUE_EXPIRES_UNSEEN(
                 () -> new TransactionTracesTest().theFeedReportsAValueThatHasExpiredUnderALock()),
         A_FULL_DISK_REFUSES_ALL_STEPS(() -> new TransactionTracesTest().fullDisksTakeAllStepsThatAddNoValue()),
-        A_DROPPED_BUCKET_NEVER_ANSWERS(() -> new TransactionTracesTest().aCommitIsFinishedAlthoughABucketWasDropped());
+        A_DROPPED_BUCKET_NEVER_ANSWERS(() -> new Level11TransactionTracesTest().aCommitIsFinishedAlthoughABucketWasDropped());
 
         @SuppressWarnings("ImmutableEnumChecker") // Each run builds its own cluster.
         private final Runnable trace;

@@ -18,6 +18,7 @@ import static dev.quorate.core.TransactionWorld.put;
 import static dev.quorate.core.TransactionWorld.textOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
@@ -203,7 +204,7 @@ class TransactionTracesTest {
 
     @Test
     void aPollingReaderLetsASlowTransactionCommit() {
-        Runnable decide = world.park(D, Decide.class);
+        Runnable lock = world.park(D, Lock.class, "y");
         var transfer = world.send(D, "t", ConsensusWorld.TIMEOUT, TRANSFER);
         for (int run = 0; run < 5 && !transfer.isDone(); run++) {
             world.nodes.pass(SHORT);
@@ -212,7 +213,7 @@ class TransactionTracesTest {
             world.nodes.deliverParked();
         }
         answerOf(transfer);
-        decide.run();
+        lock.run();
     }
 
     @Test
@@ -230,14 +231,13 @@ class TransactionTracesTest {
 
     @Test
     void anOlderTransactionDoesNotWaitForAYoungerOne() {
-        world.park(D, Lock.class);
-        var older = world.commit(D, "older", TRANSFER);
         world.park(E, Decide.class);
-        world.start(E, "younger", TRANSFER);
-        var again = world.send(B, "older", ConsensusWorld.TIMEOUT, TRANSFER);
-        world.nodes.pass(SHORT);
-        answerOf(again);
-        assertThat(older).isNotDone();
+        Runnable locks = world.park(D, Lock.class);
+        var older = world.commit(D, "older", TRANSFER);
+        world.startJustNow(E, "younger", TRANSFER);
+        locks.run();
+        answerOf(older);
+        assertThat(world.nodes.count("transaction_lock_timeouts_total")).isZero();
     }
 
     /** A turn takes about 11 ms, so the keys can serve some 200 of these 2,000. */
@@ -256,7 +256,7 @@ class TransactionTracesTest {
     @Test
     void aLateLockKeepsItsTurnInAShortQueue() {
         world.park(D, Resolve.class);
-        world.start(D, "first", TRANSFER);
+        world.startJustNow(D, "first", TRANSFER);
         world.startAgain("late", WINDOW.dividedBy(2));
         var late = world.send(E, "late", Duration.ofSeconds(1), TRANSFER);
         world.nodes.pass(Duration.ofMillis(5));
@@ -270,7 +270,7 @@ class TransactionTracesTest {
     @Test
     void aLockWhoseConditionFailsLeavesTheKeyToTheOthers() {
         world.park(D, Resolve.class);
-        world.start(D, "first", put("z", "1"));
+        world.startJustNow(D, "first", put("z", "1"));
         var claim = world.send(E, "claim", ConsensusWorld.TIMEOUT, onlyIf(KeyCondition.ABSENT, put("z", "2")));
         world.nodes.pass(Duration.ofMillis(5));
         var later = world.send(E, "later", ConsensusWorld.TIMEOUT, increment("z", 2));
@@ -337,6 +337,9 @@ class TransactionTracesTest {
         var late = world.commit(D, "t", TRANSFER);
         answerOf(world.commit(E, "t", TRANSFER));
         world.nodes.moveClocks(AGE);
+        // A further run would end as if nothing had been written.
+        world.park(D, Begin.class);
+        world.park(D, Lock.class);
         decide.run();
         assertThat(failureOf(late).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
     }
@@ -373,8 +376,7 @@ class TransactionTracesTest {
     @Test
     void aStartTimeInThePastWoundsNoEarlierRun() {
         world.park(D, Decide.class);
-        ClientCalls.begun(world.send(D, "earlier", ConsensusWorld.TIMEOUT, TRANSFER));
-        world.nodes.pass(Duration.ofMillis(10));
+        world.startJustNow(D, "earlier", TRANSFER);
         world.startAgain("backdated", WINDOW.dividedBy(2));
         var backdated = world.send(E, "backdated", ConsensusWorld.TIMEOUT, TRANSFER);
         world.nodes.pass(SHORT);

@@ -3,8 +3,6 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.Key;
-import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
@@ -57,7 +55,6 @@ final class TransactionWorld {
 
     final ConsensusWorld nodes;
     private final Map<String, Long> startMillisById = new HashMap<>();
-    private @Nullable Key lastRecord;
 
     TransactionWorld() {
         this(Feature.LATEST_LEVEL);
@@ -74,10 +71,6 @@ final class TransactionWorld {
                         Duration.ofDays(1),
                         SECOND.multipliedBy(2)),
                 level);
-        nodes.refuse(message -> {
-            lastRecord = isVoteOnRecord(message) ? ((PeerRequest.Vote) message.request()).key() : lastRecord;
-            return false;
-        });
         write(put("x", "10"));
         write(put("y", "10"));
     }
@@ -119,6 +112,12 @@ final class TransactionWorld {
     /** As {@link #commit}, for a call whose answer does not matter. */
     void start(int node, String id, KeyAction... actions) {
         ClientCalls.begun(commit(node, id, actions));
+    }
+
+    /** As {@link #start}, but far less than a lock timeout passes. */
+    void startJustNow(int node, String id, KeyAction... actions) {
+        ClientCalls.begun(send(node, id, ConsensusWorld.TIMEOUT, actions));
+        nodes.pass(Duration.ofMillis(10));
     }
 
     /** The next attempts with this id belong to a new call, which has begun so long ago. */
@@ -272,14 +271,6 @@ final class TransactionWorld {
                     .withRetention(1000, owner.node().ring().state().version(), owner.nowSeconds())));
         });
         nodes.pass(Duration.ofSeconds(3));
-    }
-
-    /** Lets the first owner judge the expiry of the record on which the owners have voted last. */
-    void touchRecord() {
-        PeerRequest step = new PeerRequest.TakeStep(
-                Objects.requireNonNull(lastRecord), new TransactionStep.Finish(1, true), PeerRequest.Keyed.ANY_ROW);
-        nodes.router(ConsensusWorld.A).onPeerRequest(new NodeId(ConsensusWorld.E), step, AGE, reply -> {});
-        nodes.pass(MOMENT);
     }
 
     Duration wallTime() {

@@ -19,7 +19,6 @@ import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.TransactionStep.Decide;
-import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.version.RegisterState;
@@ -65,20 +64,25 @@ class TwoRoundCommitTracesTest {
         assertThat(world.get("x", "y")).isEqualTo("9 11");
     }
 
-    /** A reader frees one key of the repetition. Then the outcome expires, and the time goes back. */
+    /** The id is used again just before its outcome expires. A reader frees one key of that call, whose commit arrives after the expiry. */
     @Test
     void aRunThatHasMetAnOutcomeStaysClosedWithoutIt() {
+        Runnable decide = callAgainJustBeforeTheExpiry();
+        assertThat(world.get("x")).isEqualTo("9");
+        world.nodes.moveClocks(WINDOW.dividedBy(2));
+        decide.run();
+        assertThat(world.get("x", "y")).isEqualTo("8 12");
+    }
+
+    /** Running the result delivers the second call's commit. */
+    private Runnable callAgainJustBeforeTheExpiry() {
         answerOf(world.commit(D, "t", TRANSFER));
         world.changeRing();
+        world.nodes.moveClocks(WINDOW.multipliedBy(3).minusSeconds(5));
+        world.startAgain("t", Duration.ZERO);
         Runnable decide = world.park(D, Decide.class);
         world.start(D, "t", TRANSFER);
-        assertThat(world.get("x")).isEqualTo("9");
-        world.nodes.moveClocks(AGE);
-        world.touchRecord();
-        world.nodes.moveClocks(AGE.negated());
-        world.park(D, Lock.class);
-        decide.run();
-        assertThat(world.get("x", "y")).isEqualTo("9 11");
+        return decide;
     }
 
     @Test
@@ -97,15 +101,9 @@ class TwoRoundCommitTracesTest {
         assertThat(world.get("x", "y")).isEqualTo("9 11");
     }
 
-    /** The id is used again just before its outcome expires, and that happens between the new call's first step and its decision. */
     @Test
     void aCallWhoseEarlierOutcomeExpiresMeanwhileStaysAtomic() {
-        answerOf(world.commit(D, "t", TRANSFER));
-        world.changeRing();
-        world.nodes.moveClocks(WINDOW.multipliedBy(3).minusSeconds(4));
-        world.startAgain("t", Duration.ZERO);
-        Runnable decide = world.park(D, Decide.class);
-        world.start(D, "t", TRANSFER);
+        Runnable decide = callAgainJustBeforeTheExpiry();
         world.nodes.moveClocks(WINDOW.dividedBy(2));
         decide.run();
         assertThat(world.get("x", "y")).isEqualTo("8 12");

@@ -205,9 +205,8 @@ final class TransactionAttempt implements RunLocks.LockListener {
         }
         if (run != null && isOwn(run)) {
             follow(record);
-        } else if (!transaction.reads() && (answer.tooLate() || mayHaveLostCommit(own.run(), record))) {
-            fail(ClientTransaction.tooLate(
-                    transaction.startMillis(), node.clock().wallMillis(), config().transactionWindow()));
+        } else if (answer.tooLate() || mayHaveLostCommit(own.run(), record)) {
+            fail(transaction.reads() ? unfinished() : tooLate());
         } else if (run != null) {
             fail(otherActions());
         } else {
@@ -229,6 +228,11 @@ final class TransactionAttempt implements RunLocks.LockListener {
 
     private boolean isOwn(RecordedRun run) {
         return run.digest().equals(transaction.digest());
+    }
+
+    private Failure tooLate() {
+        return ClientTransaction.tooLate(
+                transaction.startMillis(), node.clock().wallMillis(), config().transactionWindow());
     }
 
     private static Failure otherActions() {
