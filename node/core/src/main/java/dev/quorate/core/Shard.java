@@ -300,9 +300,9 @@ public final class Shard {
         return capacity.operations();
     }
 
-    /** What a node that stops waits for: also the steps with which its transactions free their keys (transactions.md M7). */
-    public int workInFlight() {
-        return operationsInFlight() + transactions.openSteps();
+    /** A node that stops waits for these too, since its transactions free their keys after their answers (transactions.md M7). */
+    public int transactionSteps() {
+        return transactions.openSteps();
     }
 
     public FitnessMonitor monitor() {

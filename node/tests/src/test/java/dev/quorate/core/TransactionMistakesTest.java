@@ -38,6 +38,8 @@ class TransactionMistakesTest {
         M6_LATE_LOCKS_NEVER_WAIT(() -> new TransactionTracesTest().aBurstThatFitsIntoItsTimeoutCommitsWhole()),
         M6_EACH_TURN_WAKES_ALL_LOCKS(() -> new TransactionTracesTest().aBurstThatFitsIntoItsTimeoutCommitsWhole()),
         M6_A_RESTART_OVERTAKES_ITS_DROPS(() -> new TransactionTracesTest().aBurstThatFitsIntoItsTimeoutCommitsWhole()),
+        M6_AN_ATTEMPT_WAITS_BEHIND_ITS_RUN(
+                () -> new TwoRoundCommitTracesTest().aLaterAttemptDoesNotWaitBehindItsOwnRun()),
         M6_A_FAILED_LOCK_KEEPS_ITS_TURN(
                 () -> new TransactionTracesTest().aLockWhoseConditionFailsLeavesTheKeyToTheOthers()),
         M6_A_RETRY_IS_NOT_LATE(() -> new Level11TransactionTracesTest().overloadedKeysGoOnCommitting()),
@@ -101,6 +103,7 @@ class TransactionMistakesTest {
         M13_AN_EXPIRED_OUTCOME_MEANS_NOTHING_WRITTEN(
                 () -> new Level11TransactionTracesTest().aBegunCommitWhoseOutcomeHasExpiredInANewRecordEndsUnknown()),
         M14_KEYS_COUNT_ONLY_UNTIL_THE_ANSWER(() -> new TransactionQueueTest().keysCountUntilTheyAreResolved()),
+        M14_ONE_KEY_FILLS_THE_LOOP(() -> new TransactionQueueTest().aBusyKeyHoldsUpNoOtherTransaction()),
         M14_KEYS_COUNT_FOR_EVER(() -> new TransactionQueueTest().keysWhoseOwnerNeverAnswersStopCounting()),
         STEPS_ARE_NOT_HEDGED(() -> new TransactionTracesTest().aTransactionGoesAroundAFrozenOwner()),
         A_LOCK_FORGETS_THE_TTL(() -> new TransactionTracesTest().aLockJudgesAndSetsExpiries()),
@@ -108,7 +111,8 @@ class TransactionMistakesTest {
         AN_UNLOCKED_VALUE_EXPIRES_UNSEEN(
                 () -> new TransactionTracesTest().theFeedReportsAValueThatHasExpiredUnderALock()),
         A_FULL_DISK_REFUSES_ALL_STEPS(() -> new TransactionTracesTest().fullDisksTakeAllStepsThatAddNoValue()),
-        A_DROPPED_BUCKET_NEVER_ANSWERS(() -> new Level11TransactionTracesTest().aCommitIsFinishedAlthoughABucketWasDropped());
+        A_DROPPED_BUCKET_NEVER_ANSWERS(
+                () -> new Level11TransactionTracesTest().aCommitIsFinishedAlthoughABucketWasDropped());
 
         @SuppressWarnings("ImmutableEnumChecker") // Each run builds its own cluster.
         private final Runnable trace;

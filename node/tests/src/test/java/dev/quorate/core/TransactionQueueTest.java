@@ -4,6 +4,7 @@ import static dev.quorate.core.ConsensusWorld.D;
 import static dev.quorate.core.TransactionWorld.TRANSFER;
 import static dev.quorate.core.TransactionWorld.answerOf;
 import static dev.quorate.core.TransactionWorld.failureOf;
+import static dev.quorate.core.TransactionWorld.increment;
 import static dev.quorate.core.TransactionWorld.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +15,7 @@ import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionStep.Decide;
+import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.peer.PeerRequest;
 import java.time.Duration;
@@ -77,6 +79,25 @@ class TransactionQueueTest {
 
         assertThat(failureOf(third).kind()).isEqualTo(Failure.Kind.OVERLOADED);
         assertThat(second).isNotDone();
+    }
+
+    @Test
+    void aBusyKeyHoldsUpNoOtherTransaction() {
+        Runnable busy = world.park(D, Lock.class, "x");
+        var crowd = IntStream.range(0, 20)
+                .mapToObj(id -> world.send(
+                        D,
+                        "crowd" + id,
+                        ConsensusWorld.TIMEOUT,
+                        IntStream.range(0, KEYS)
+                                .mapToObj(key -> key == 0 ? increment("x", 1) : put(id + "-" + key, "1"))
+                                .toArray(KeyAction[]::new)))
+                .toList();
+        answerOf(world.commit(D, "other", put("y", "1")));
+
+        busy.run();
+        crowd.forEach(TransactionWorld::answerOf);
+        assertThat(world.get("x")).isEqualTo("30");
     }
 
     @Test

@@ -18,13 +18,13 @@ import static dev.quorate.core.TransactionWorld.put;
 import static dev.quorate.core.TransactionWorld.textOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Finish;
 import dev.quorate.core.operation.TransactionStep.Lock;

@@ -21,6 +21,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
@@ -204,6 +205,34 @@ class TwoRoundCommitTracesTest {
     }
 
     @Test
+    void aLaterAttemptDoesNotWaitBehindItsOwnRun() {
+        Runnable resolve = world.park(E, Resolve.class);
+        world.park(D, Decide.class);
+        world.startJustNow(E, "holder", put("x", "1"));
+        world.startJustNow(D, "t", put("x", "2"));
+        world.startJustNow(E, "stranger", put("x", "3"));
+        var again = world.send(E, "t", ConsensusWorld.TIMEOUT, put("x", "2"));
+        world.nodes.pass(MESSAGE);
+        resolve.run();
+        answerOf(again);
+        assertThat(world.nodes.count("transaction_lock_timeouts_total")).isZero();
+    }
+
+    @Test
+    void aTransactionLeavesRemindersOnlyForItsRecord() {
+        world.nodes.pass(Duration.ofSeconds(2));
+        int before = reminders();
+        answerOf(world.commit(D, "t", TRANSFER));
+        assertThat(reminders() - before).as("one at each owner").isEqualTo(3);
+    }
+
+    private int reminders() {
+        return world.nodes.nodes().stream()
+                .mapToInt(node -> node.storage.content(Table.DUE).size())
+                .sum();
+    }
+
+    @Test
     void aFreshLockKeepsItsTimeout() {
         Runnable decide = world.park(D, Decide.class);
         var transfer = world.send(D, "t", ConsensusWorld.TIMEOUT, TRANSFER);
@@ -220,9 +249,9 @@ class TwoRoundCommitTracesTest {
         Runnable resolve = world.park(D, Resolve.class);
         answerOf(world.commit(D, "t", TRANSFER));
         world.nodes.node(D).core().drain();
-        assertThat(world.nodes.node(D).core().shard().workInFlight()).isPositive();
+        assertThat(world.nodes.node(D).core().shard().transactionSteps()).isPositive();
         resolve.run();
-        assertThat(world.nodes.node(D).core().shard().workInFlight()).isZero();
+        assertThat(world.nodes.node(D).core().shard().transactionSteps()).isZero();
         assertThat(world.isLocked("x")).isFalse();
     }
 

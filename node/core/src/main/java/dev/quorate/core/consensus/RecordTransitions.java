@@ -54,7 +54,7 @@ final class RecordTransitions {
         return Result.of(record == null || next == null ? state : stored(record.closed(), next, state, version));
     }
 
-    /** Whoever settles an intent thus leaves proof that its run can never commit (transactions.md M4). */
+    /** A node that settles an intent thus leaves proof that its run can never commit (transactions.md M4). */
     private RegisterState decide(
             Decide decide,
             KeyHash digest,

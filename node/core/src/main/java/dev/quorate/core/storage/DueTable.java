@@ -2,9 +2,12 @@ package dev.quorate.core.storage;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.version.Intent;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +48,19 @@ public record DueTable(Storage storage, Schedule schedule) {
         int seconds = schedule.dueSeconds(record);
         if (seconds != NEVER && (held == null || schedule.dueSeconds(held) > seconds)) {
             batch.andPut(Table.DUE, new Reminder(seconds, hash).key(), Bytes.EMPTY);
+        } else if (seconds == NEVER && held != null && RegisterState.isLocked(held.object())) {
+            forgetLock(
+                    batch,
+                    hash,
+                    Objects.requireNonNull(RegisterState.of(held.object()).intent()));
+        }
+    }
+
+    /** A lock is due at once, and usually ends milliseconds later. If its entry has another second than its intent, the scan drops it. */
+    private void forgetLock(WriteBatch batch, KeyHash hash, Intent intent) {
+        long seconds = intent.lockedMillis() / 1000 - Sibling.EPOCH_SECONDS;
+        if (seconds > 0 && seconds < NEVER) {
+            delete(batch, new Reminder((int) seconds, hash));
         }
     }
 

@@ -87,6 +87,7 @@ public final class NodeProcess implements AutoCloseable {
     private static final Duration LOOP_LIMIT = Duration.ofMinutes(1);
     private static final Duration RING_PATIENCE = Duration.ofSeconds(3);
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
+    private static final Duration UNLOCK_LIMIT = Duration.ofSeconds(1);
     private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(25);
     private static final Duration GOODBYE_LIMIT = Duration.ofSeconds(2);
 
@@ -601,12 +602,14 @@ public final class NodeProcess implements AutoCloseable {
         }
         runOnLoop(health::stops);
         runOnLoop(core::drain);
-        int unfinished = awaitZero(index -> core.shards().get(index).workInFlight(), DRAIN_LIMIT);
+        int unfinished = awaitZero(index -> core.shards().get(index).operationsInFlight(), DRAIN_LIMIT);
         if (unfinished > 0) {
             LOG.warn(
                     "the node stops before {} operations were complete; their clients do not know the outcome",
                     unfinished);
         }
+        // Readers or the sweep free the keys that are left.
+        awaitZero(index -> core.shards().get(index).transactionSteps(), UNLOCK_LIMIT);
         onEachLoop(index -> servers.get(index).kv().endStreams());
         // So that the last outcomes leave before the connections do.
         awaitZero(index -> servers.get(index).kv().openStreams(), GOODBYE_LIMIT);

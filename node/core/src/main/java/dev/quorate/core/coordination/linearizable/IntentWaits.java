@@ -219,9 +219,19 @@ public final class IntentWaits {
                 }
             } else if (next != null && seen.run().equals(next.run())) {
                 lockedBy(seen);
+                startLocksOf(seen.run());
             } else if (intent == null || !seen.run().equals(intent.run())) {
                 wakeAll();
             }
+        }
+
+        /** Those of other attempts are younger, and so had their places further back. */
+        private void startLocksOf(Intent.Run holder) {
+            List<Request> sharing = waiting.stream()
+                    .filter(request -> holder.equals(request.run()))
+                    .toList();
+            sharing.forEach(waiting::remove);
+            sharing.forEach(Request::startAgain);
         }
 
         void add(Request request) {

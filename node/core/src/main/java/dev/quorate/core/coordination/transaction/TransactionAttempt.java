@@ -280,7 +280,7 @@ final class TransactionAttempt implements RunLocks.LockListener {
         }
     }
 
-    /** Whoever reads a key that is still locked waits for the outcome. Only a change feed would not (transactions.md M11). */
+    /** A read of a key that is still locked waits for the outcome. Only a change feed would not (transactions.md M11). */
     private void resolve(RecordedRun commit) {
         enter(TransactionPhase.RESOLVING);
         boolean answersAtOnce = commitsInTwoRounds() && !transaction.writesToFeed(coordinator.local.keyspace());

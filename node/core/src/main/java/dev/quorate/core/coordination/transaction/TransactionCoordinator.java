@@ -60,7 +60,7 @@ public final class TransactionCoordinator {
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
     public void transact(ClientTransaction request, Duration timeout, Consumer<Result<TransactionAnswer>> done) {
-        queue.add(request.weight(), timeout, new TransactionQueue.QueuedTransaction() {
+        queue.add(request, timeout, new TransactionQueue.QueuedTransaction() {
             @Override
             public void start(Duration left, Runnable ended) {
                 try {

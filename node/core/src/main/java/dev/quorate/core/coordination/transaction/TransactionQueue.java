@@ -1,21 +1,34 @@
 package dev.quorate.core.coordination.transaction;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.ClientTransaction;
+import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the transactions of one event loop in their order, while few enough keys are under way. The others are refused before they lock anything, by the
  * times of {@link ClientQueue}. If all were started, they would share the nodes' time, and none would end before its deadline (transactions.md M14).
- * {@link Capacity} bounds how many wait. Confined to the event loop.
+ *
+ * <p>A transaction first passes the lines of its own keys, and then that of the loop. So those that wait for one busy key take only a part of the loop's
+ * limit. {@link Capacity} bounds how many wait. Confined to the event loop.
  */
 final class TransactionQueue {
+    private static final int MAX_WEIGHT_OF_KEY = TransactionCoordinator.MAX_KEYS_UNDER_WAY / 4;
+
     /** A transaction that wants to start. Exactly one of its methods is called. */
     interface QueuedTransaction {
         /** @param ended has to run when its keys are no longer under way */
@@ -27,12 +40,13 @@ final class TransactionQueue {
     private final NodeContext node;
     private final Duration maxCounted;
     private final Metrics.Counter refused;
-    private final Set<Place> waiting = new LinkedHashSet<>();
-    private int keys;
-    /** Whether a transaction has waited for too long since the queue was last empty. */
-    private boolean standing;
+    private final Line ofLoop = new Line(TransactionCoordinator.MAX_KEYS_UNDER_WAY);
+    // Equal keys of different buckets share a line. Only used for look-ups: its order is never visible.
+    private final Map<Bytes, Line> ofKeys = new HashMap<>();
+    /** Transactions that have ended, and whose lines are still to move on. Those that start then may end at once. */
+    private final ArrayDeque<Place> ending = new ArrayDeque<>();
 
-    private boolean starting;
+    private int waiting;
 
     /** @param maxCounted keys count no longer than this, so that a dead owner does not stop all transactions */
     TransactionQueue(NodeContext node, Duration maxCounted) {
@@ -41,100 +55,163 @@ final class TransactionQueue {
         Metrics metrics = node.metrics();
         this.refused = metrics.counter(
                 "transactions_refused_total", "Transactions refused before their start: too many keys under way");
-        metrics.gauge("transaction_keys", "Keys of the transactions under way", () -> keys);
-        metrics.gauge("transactions_waiting", "Transactions that wait for their start", waiting::size);
+        metrics.gauge("transaction_keys", "Keys of the transactions under way", () -> ofLoop.weight);
+        metrics.gauge("transactions_waiting", "Transactions that wait for their start", () -> waiting);
     }
 
-    /** It starts whenever the limit is not reached, so that a heavy one is not starved. */
-    void add(int weight, Duration timeout, QueuedTransaction transaction) {
-        Place place = new Place(weight, timeout, transaction);
-        if (waiting.isEmpty() && keys < TransactionCoordinator.MAX_KEYS_UNDER_WAY) {
-            place.start(timeout);
-        } else {
-            place.await();
-        }
+    void add(ClientTransaction request, Duration timeout, QueuedTransaction transaction) {
+        new Place(
+                        request.actions().subList(0, Math.min(request.actions().size(), request.weight())),
+                        timeout,
+                        transaction)
+                .advance();
     }
 
-    private void startWaiting() {
-        // A transaction may end at its start.
-        if (starting) {
+    private void end(Place place) {
+        ending.add(place);
+        if (ending.size() > 1) {
             return;
         }
-        starting = true;
         try {
-            while (!waiting.isEmpty() && keys < TransactionCoordinator.MAX_KEYS_UNDER_WAY) {
-                waiting.iterator().next().takeTurn();
+            for (Place next = place; next != null; next = ending.peek()) {
+                next.leaveLines();
+                ending.remove();
             }
         } finally {
-            starting = false;
+            ending.clear();
+        }
+    }
+
+    /** Transactions pass whenever the limit is not reached, so that a heavy one is not starved. */
+    private static final class Line {
+        private final int maxWeight;
+        private @Nullable Set<Place> places;
+        private int weight;
+        /** Whether a transaction has waited for too long since the line was last empty. */
+        private boolean standing;
+
+        Line(int maxWeight) {
+            this.maxWeight = maxWeight;
+        }
+
+        boolean isFull() {
+            return weight >= maxWeight;
+        }
+
+        void add(Place place) {
+            places = places == null ? new LinkedHashSet<>() : places;
+            places.add(place);
+        }
+
+        void remove(Place place) {
+            Objects.requireNonNull(places).remove(place);
+            standing &= !places.isEmpty();
+        }
+
+        void moveOn() {
+            while (places != null && !places.isEmpty() && !isFull()) {
+                places.iterator().next().takeTurn(this);
+            }
         }
     }
 
     private final class Place {
-        private final int weight;
+        private final List<KeyAction> actions;
         private final Duration timeout;
         private final QueuedTransaction transaction;
-        private long arrivedNanos;
+        private final long arrivedNanos = node.clock().nanos();
         private DeadlineWheel.Handle timer = DeadlineWheel.Handle.NONE;
-        private boolean counts;
+        private boolean countsForKeys;
+        private boolean countsForLoop;
+        private boolean over;
 
-        Place(int weight, Duration timeout, QueuedTransaction transaction) {
-            this.weight = weight;
+        Place(List<KeyAction> actions, Duration timeout, QueuedTransaction transaction) {
+            this.actions = actions;
             this.timeout = timeout;
             this.transaction = transaction;
         }
 
-        void await() {
-            arrivedNanos = node.clock().nanos();
-            waiting.add(this);
-            timer = node.timers().after(ClientQueue.maxWait(timeout, standing), this::refuse);
+        void advance() {
+            if (!countsForKeys) {
+                for (KeyAction action : actions) {
+                    Line line = ofKeys.get(action.key());
+                    if (line != null && line.isFull()) {
+                        await(line);
+                        return;
+                    }
+                }
+                countsForKeys = true;
+                for (KeyAction action : actions) {
+                    ofKeys.computeIfAbsent(action.key(), first -> new Line(MAX_WEIGHT_OF_KEY)).weight += actions.size();
+                }
+            }
+            if (ofLoop.isFull()) {
+                await(ofLoop);
+                return;
+            }
+            countsForLoop = true;
+            ofLoop.weight += actions.size();
+            timer = node.timers().after(maxCounted, this::endOnce);
+            transaction.start(timeout.minus(waited()), this::endOnce);
         }
 
-        void takeTurn() {
-            Duration waited = waited();
-            if (waited.compareTo(ClientQueue.maxWait(timeout, standing)) > 0) {
-                refuse();
+        private void await(Line line) {
+            line.add(this);
+            waiting++;
+            Duration left = ClientQueue.maxWait(timeout, line.standing).minus(waited());
+            timer = node.timers().after(left.isNegative() ? Duration.ZERO : left, () -> refuse(line));
+        }
+
+        void takeTurn(Line line) {
+            if (waited().compareTo(ClientQueue.maxWait(timeout, line.standing)) > 0) {
+                refuse(line);
             } else {
-                leave();
-                start(timeout.minus(waited));
+                stopWaiting(line);
+                advance();
             }
         }
 
-        void start(Duration left) {
-            keys += weight;
-            counts = true;
-            timer = node.timers().after(maxCounted, this::end);
-            transaction.start(left, this::end);
+        private void stopWaiting(Line line) {
+            timer.cancel();
+            line.remove(this);
+            waiting--;
         }
 
-        private void end() {
-            if (counts) {
-                counts = false;
-                timer.cancel();
-                keys -= weight;
-                startWaiting();
-            }
-        }
-
-        private void refuse() {
+        private void refuse(Line line) {
             Duration waited = waited();
-            // One transaction with a tiny timeout does not show that the queue stands.
-            standing |= waited.compareTo(ClientQueue.SHORT_WAIT) > 0;
-            leave();
+            // One transaction with a tiny timeout does not show that the line stands.
+            line.standing |= waited.compareTo(ClientQueue.SHORT_WAIT) > 0;
+            stopWaiting(line);
             refused.increment();
             transaction.refuse(Failure.of(Failure.Kind.OVERLOADED)
                     .with("node", node.self())
                     .with(
                             "cause",
-                            "the transaction has waited for " + waited.toMillis()
-                                    + " ms behind others, and the node starts one only while fewer than "
-                                    + TransactionCoordinator.MAX_KEYS_UNDER_WAY + " keys are under way"));
+                            "the transaction has waited for " + waited.toMillis() + " ms behind "
+                                    + (line == ofLoop ? "others" : "others that want one of its keys") + ", which have "
+                                    + line.maxWeight + " keys or more under way"));
+            endOnce();
         }
 
-        private void leave() {
-            timer.cancel();
-            waiting.remove(this);
-            standing &= !waiting.isEmpty();
+        private void endOnce() {
+            if (!over && countsForKeys) {
+                over = true;
+                timer.cancel();
+                end(this);
+            }
+        }
+
+        void leaveLines() {
+            ofLoop.weight -= countsForLoop ? actions.size() : 0;
+            ofLoop.moveOn();
+            for (KeyAction action : actions) {
+                Line line = Objects.requireNonNull(ofKeys.get(action.key()));
+                line.weight -= actions.size();
+                line.moveOn();
+                if (line.weight == 0) {
+                    ofKeys.remove(action.key());
+                }
+            }
         }
 
         private Duration waited() {

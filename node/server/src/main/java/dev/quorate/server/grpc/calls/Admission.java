@@ -343,9 +343,13 @@ public final class Admission implements ServerInterceptor {
 
         @Override
         public boolean isHeldBack() {
-            return client.hasEnough()
-                    || TRANSACTIONS.contains(call.getMethodDescriptor().getFullMethodName())
-                            && client.queue().holdsBackTransactions();
+            return client.hasEnough() || waitsAlone() && client.queue().holdsBackTransactions();
+        }
+
+        /** A transaction that waits for its window must not hold up a read that waits for other reads. */
+        @Override
+        public boolean waitsAlone() {
+            return TRANSACTIONS.contains(call.getMethodDescriptor().getFullMethodName());
         }
 
         @Override
