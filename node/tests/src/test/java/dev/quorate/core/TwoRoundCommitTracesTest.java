@@ -14,7 +14,6 @@ import static dev.quorate.core.TransactionWorld.put;
 import static dev.quorate.core.TransactionWorld.textOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
@@ -255,9 +254,8 @@ class TwoRoundCommitTracesTest {
         assertThat(world.isLocked("x")).isFalse();
     }
 
-    /** Its first owner loses its disk before the keys are resolved. */
     @Test
-    void anIntentIsOnAMajority() {
+    void anAcknowledgedCommitOutlivesTheDiskOfAnOwner() {
         world.park(D, Resolve.class);
         Runnable votes = world.nodes.park(message -> message.isRequest()
                 && message.request() instanceof PeerRequest.Vote vote
@@ -270,16 +268,6 @@ class TwoRoundCommitTracesTest {
         world.nodes.wipe(A);
         world.nodes.pass(Duration.ofSeconds(3));
         assertThat(world.get("x", "y")).isEqualTo("9 11");
-    }
-
-    @Test
-    void aSilentOwnerIsReplacedByTheSpareOne() {
-        List<NodeId> asked = new ArrayList<>();
-        world.nodes.park(message -> message.isRequest()
-                && ConsensusWorld.sent(message).accepted() != 0
-                && asked.add(message.to())
-                && message.to().equals(asked.get(0)));
-        answerOf(world.commit(D, "t", TRANSFER));
     }
 
     /** The coordinator is the first owner of both keys, and has their terms. */
@@ -307,7 +295,7 @@ class TwoRoundCommitTracesTest {
 
         long rounds = rounds() - roundsBefore;
         assertThat(rounds).isEqualTo((withTerms ? 2L : 3L) * keys + 3);
-        assertThat(rounds + votes.size()).as("records in all logs").isEqualTo((withTerms ? 5L : 7L) * keys + 7);
+        assertThat(rounds + votes.size()).as("records in all logs").isEqualTo((withTerms ? 6L : 8L) * keys + 8);
     }
 
     private long rounds() {

@@ -37,7 +37,7 @@ final class ConsensusMetrics {
         switch (kind) {
             case READ -> reads.increment();
             case PREPARE -> prepares.increment();
-            case ACCEPT, ACCEPT_BY_MAJORITY -> accepts.increment();
+            case ACCEPT -> accepts.increment();
         }
     }
 }

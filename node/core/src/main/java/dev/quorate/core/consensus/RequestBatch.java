@@ -15,7 +15,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.TermBase;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.StoredRecord;
@@ -336,7 +335,7 @@ final class RequestBatch {
 
     private void accept(@Nullable StoredRecord held, RegisterState state, long ballot, List<PlannedAnswer> answers) {
         run(
-                isTransient(state) ? Round.RoundKind.ACCEPT_BY_MAJORITY : Round.RoundKind.ACCEPT,
+                Round.RoundKind.ACCEPT,
                 ballot,
                 vote(state.acceptedAt(ballot), PeerRequest.Vote.BALLOTS_ONLY),
                 held,
@@ -344,13 +343,6 @@ final class RequestBatch {
                     registers.terms.keep(hash, ballot);
                     answer(answers, round.report());
                 });
-    }
-
-    /** Whether a step of its transaction will soon replace the state: it has an intent, or is an unfinished commit (transactions.md M11). */
-    private boolean isTransient(RegisterState state) {
-        boolean unsettled = state.intent() != null
-                || state.isPresent() && !state.expires() && local.keyspace().isTransactionRecord(key);
-        return unsettled && node.ring().state().allows(Feature.COMMIT_IN_TWO_ROUNDS);
     }
 
     private void answer(List<PlannedAnswer> answers, Report report) {

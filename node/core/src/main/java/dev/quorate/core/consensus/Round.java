@@ -24,16 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One exchange of votes. The coordinator votes first, and asks the others while its log syncs. The round is won with a majority that includes the
- * coordinator (consensus.md P4). An accept goes to all owners, deferred beyond a majority. Any other round goes to a majority, and to the rest if
+ * coordinator (consensus.md P4). An accept goes to all owners, deferred beyond a majority. A read or prepare goes to a majority, and to the rest if
  * one of those is slow or does not agree. Confined to the event loop.
  */
 final class Round {
     enum RoundKind {
         READ,
         PREPARE,
-        ACCEPT,
-        /** For a state that the other owners can do without, since another one follows. */
-        ACCEPT_BY_MAJORITY
+        ACCEPT
     }
 
     private final Registers registers;
@@ -178,7 +176,7 @@ final class Round {
             case READ -> before.confirm(ballot);
             // An equal term does not count, so only one coordinator wins it (consensus.md P2).
             case PREPARE -> before.highest() < ballot;
-            case ACCEPT, ACCEPT_BY_MAJORITY -> before.highest() <= ballot;
+            case ACCEPT -> before.highest() <= ballot;
         };
     }
 
