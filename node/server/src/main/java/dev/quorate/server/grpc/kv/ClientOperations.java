@@ -48,7 +48,7 @@ public final class ClientOperations {
             failed(status);
         }
 
-        /** A get begins or ends its wait for memory. */
+        /** The operation begins or ends a wait in which others pass it, as that of a get for memory. */
         default void waits(boolean begins) {}
 
         /** Whether nobody takes the outcome any more. */
@@ -344,6 +344,11 @@ public final class ClientOperations {
     Status waitedTooLong() {
         failures.increment();
         return admission.operationWaitedTooLong();
+    }
+
+    /** Refuses an operation for which the queue of its connection has no memory. */
+    void refuseForMemory(CallContext call, Recipient<?> recipient) {
+        refuse(admission.refuse(call.connection()), recipient);
     }
 
     /** A message for a pipeline with this node's load and share, and the times from which a client computes the windows of its attempts. */

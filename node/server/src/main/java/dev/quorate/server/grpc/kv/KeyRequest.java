@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** A client's request about one key, as it was on the wire. Its fields are checked when its operation starts. */
-abstract sealed class KeyRequest implements FieldReader.Mergeable permits GetFields, WriteFields {
+abstract sealed class KeyRequest implements PipelinedRequest, FieldReader.Mergeable permits GetFields, WriteFields {
     /** Empty for the default bucket. */
     String bucket = "";
 
@@ -31,6 +31,11 @@ abstract sealed class KeyRequest implements FieldReader.Mergeable permits GetFie
         }
     }
 
+    @Override
+    public final boolean reads() {
+        return kind() == KeyCall.GET;
+    }
+
     final int size() {
         return size;
     }
@@ -45,8 +50,8 @@ abstract sealed class KeyRequest implements FieldReader.Mergeable permits GetFie
     }
 
     /** Reads a member of a oneof. It replaces an earlier one of another kind, and is merged into one of the same kind. */
-    static KeyRequest merged(FieldReader in, KeyCall kind, @Nullable KeyRequest earlier) throws IOException {
-        return in.mergeInto(earlier != null && earlier.kind() == kind ? earlier : empty(kind));
+    static KeyRequest merged(FieldReader in, KeyCall kind, @Nullable PipelinedRequest earlier) throws IOException {
+        return in.mergeInto(earlier instanceof KeyRequest same && same.kind() == kind ? same : empty(kind));
     }
 
     private static KeyRequest empty(KeyCall kind) {

@@ -220,6 +220,7 @@ public final class KvGrpcService implements BindableService {
                 .setLoops(context.loop().siblings().size())
                 .setLoop(context.loop().index())
                 .setPings(true)
+                .setTransactions(true)
                 .build());
         if (stopping) {
             stream.nodeStops();
@@ -277,7 +278,7 @@ public final class KvGrpcService implements BindableService {
             implements ClientOperations.Recipient<ClientAnswer> {
         @Override
         public void answered(ClientAnswer answer) {
-            done.accept(WireOutcome.answered(index, kind.multiField, kind, answer));
+            done.accept(WireOutcome.answered(index, kind.multiField, kind.answer, answer));
         }
 
         @Override

@@ -22,7 +22,7 @@ record OperationBatch(CountedList<PipelinedOperation> operations, int size) {
      * @param size in bytes
      */
     record PipelinedOperation(
-            long id, @Nullable Duration timeout, @Nullable KeyRequest request, int size) {}
+            long id, @Nullable Duration timeout, @Nullable PipelinedRequest request, int size) {}
 
     static OperationBatch read(FieldReader in) throws IOException {
         OperationBatch batch =
@@ -41,7 +41,7 @@ record OperationBatch(CountedList<PipelinedOperation> operations, int size) {
         int size = in.remainingBytes();
         long id = 0;
         TimeFields timeout = null;
-        KeyRequest request = null;
+        PipelinedRequest request = null;
         while (in.next()) {
             switch (in.field()) {
                 case Operation.ID_FIELD_NUMBER | VARINT -> id = in.int64();
@@ -54,6 +54,10 @@ record OperationBatch(CountedList<PipelinedOperation> operations, int size) {
                     request = KeyRequest.merged(in, KeyCall.INCREMENT, request);
                 case Operation.UPDATE_SET_FIELD_NUMBER | DELIMITED ->
                     request = KeyRequest.merged(in, KeyCall.UPDATE_SET, request);
+                case Operation.TRANSACT_WRITE_FIELD_NUMBER | DELIMITED ->
+                    request = TransactionRequest.merged(in, /* reads= */ false, request);
+                case Operation.TRANSACT_GET_FIELD_NUMBER | DELIMITED ->
+                    request = TransactionRequest.merged(in, /* reads= */ true, request);
                 default -> in.skip();
             }
         }

@@ -1,7 +1,7 @@
 package dev.quorate.server.grpc.kv;
 
 import com.google.rpc.Status;
-import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.Standstill;
 import dev.quorate.core.runtime.WaitingCall;
@@ -10,6 +10,7 @@ import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.kv.OperationBatch.PipelinedOperation;
+import dev.quorate.server.grpc.wire.FieldWriter;
 import dev.quorate.server.grpc.wire.WireMessage;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -78,8 +79,11 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     /** Of them, those under way in the node. */
     private int underWay;
 
-    /** Of those, gets that wait for memory. Later operations pass them. */
-    private int waitingReads;
+    /** Of those, gets that wait for memory, and transactions that wait for their window. Later operations pass them. */
+    private int waitingApart;
+
+    /** Those that are transactions. Unlike gets they may be large, so they limit how far the node reads ahead. */
+    private int waitingTransactions;
 
     private int startedInBatch;
     private long batchBeganNanos;
@@ -254,9 +258,8 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     @Override
     public long writeUnreadSinceNanos() {
         Message message = messages.element();
-        return message.request.operations().get(next).request() instanceof GetFields
-                ? Standstill.NONE
-                : message.unreadSinceNanos;
+        PipelinedRequest request = message.request.operations().get(next).request();
+        return request != null && request.reads() ? Standstill.NONE : message.unreadSinceNanos;
     }
 
     @Override
@@ -268,7 +271,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     public void startNext(@Nullable Duration left) {
         startedInBatch++;
         try {
-            begin(take(), left);
+            begin(left);
         } catch (RuntimeException defect) {
             context.defects().confined("pipeline", defect, this::endAfterDefect);
         }
@@ -310,10 +313,11 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     }
 
     private boolean mayBegin() {
-        return !messages.isEmpty()
-                && open < maxOperations
-                && outcomeBytes < UNTAKEN_BYTES
-                && !call.connection().areEnough(underWay - waitingReads);
+        return !messages.isEmpty() && open < maxOperations && hasRoomForAnswer();
+    }
+
+    private boolean hasRoomForAnswer() {
+        return outcomeBytes < UNTAKEN_BYTES && !call.connection().areEnough(underWay - waitingApart);
     }
 
     private void goOn() {
@@ -324,7 +328,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     }
 
     private void receive() {
-        boolean hasRoom = messages.isEmpty() || queue.mayReadAhead();
+        boolean hasRoom = (messages.isEmpty() && waitingTransactions == 0) || queue.mayReadAhead();
         boolean clientReads = outcomes.size() < maxOperations && outcomeBytes < UNTAKEN_BYTES;
         if (mayReceive && !closed && !noMore && hasRoom && clientReads) {
             mayReceive = false;
@@ -344,17 +348,43 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         }
     }
 
-    private void begin(PipelinedOperation operation, @Nullable Duration timeout) {
-        KeyRequest request = operation.request();
-        if (request == null) {
+    private void begin(@Nullable Duration left) {
+        if (messages.element().request.operations().get(next).request() instanceof TransactionRequest transaction) {
+            beginTransaction(transaction, left);
+            return;
+        }
+        PipelinedOperation operation = take();
+        if (!(operation.request() instanceof KeyRequest request)) {
             failed(
                     operation.id(),
-                    StatusMapping.invalidRequest("operations.op", "must be get, put, delete, increment or update_set"));
+                    StatusMapping.invalidRequest(
+                            "operations.op",
+                            "must be get, put, delete, increment, update_set, transact_write or transact_get"));
         } else if (redirectable && operations.sendsAway(request)) {
             failed(operation.id(), SENT_AWAY);
         } else {
+            KeyCall kind = request.kind();
             operations.start(
-                    call, request, timeout, operation.size(), new StreamedOperation(operation.id(), request.kind()));
+                    call,
+                    request,
+                    left,
+                    operation.size(),
+                    new StreamedOperation<>(operation.id(), kind.pipelineField, kind.answer));
+        }
+    }
+
+    /** A limping node does not send it away, since it has no owners that the client could ask in turn. */
+    private void beginTransaction(TransactionRequest request, @Nullable Duration left) {
+        var arrival = new WaitingTransaction.Arrival(user(), arrivedNanos(), writeUnreadSinceNanos(), timeout());
+        PipelinedOperation operation = take();
+        var transaction = new StreamedTransaction(operation, request);
+        if (!queue.holdsBackTransactions()) {
+            transaction.run(left);
+        } else if (queue.isFull()) {
+            operations.refuseForMemory(call, transaction);
+        } else {
+            transaction.waits(true);
+            WaitingTransaction.enter(queue, arrival, transaction, operation.size());
         }
     }
 
@@ -454,18 +484,20 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     }
 
     /** One operation of the stream. */
-    private final class StreamedOperation implements ClientOperations.Recipient<ClientAnswer> {
+    private class StreamedOperation<A> implements ClientOperations.Recipient<A> {
         private final long id;
-        private final KeyCall kind;
+        private final int field;
+        private final FieldWriter.Layout<A> layout;
 
-        StreamedOperation(long id, KeyCall kind) {
+        StreamedOperation(long id, int field, FieldWriter.Layout<A> layout) {
             this.id = id;
-            this.kind = kind;
+            this.field = field;
+            this.layout = layout;
         }
 
         @Override
-        public void answered(ClientAnswer answer) {
-            done(WireOutcome.answered(id, kind.pipelineField, kind, answer));
+        public void answered(A answer) {
+            done(WireOutcome.answered(id, field, layout, answer));
         }
 
         @Override
@@ -475,13 +507,53 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
 
         @Override
         public void waits(boolean begins) {
-            waitingReads += begins ? 1 : -1;
+            waitingApart += begins ? 1 : -1;
             scheduleDrain();
         }
 
         @Override
         public boolean isCancelled() {
             return closed;
+        }
+    }
+
+    /** A transaction or an atomic read of the stream. */
+    private final class StreamedTransaction extends StreamedOperation<TransactionAnswer>
+            implements WaitingTransaction.PendingTransaction {
+        private final TransactionRequest request;
+        private final int size;
+
+        StreamedTransaction(PipelinedOperation operation, TransactionRequest request) {
+            super(operation.id(), request.pipelineField(), request.answer());
+            this.request = request;
+            this.size = operation.size();
+        }
+
+        void run(@Nullable Duration left) {
+            operations.transact(call, request.decoded(user(), call.repeated()), left, size, this);
+        }
+
+        @Override
+        public void waits(boolean begins) {
+            waitingTransactions += begins ? 1 : -1;
+            super.waits(begins);
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return hasRoomForAnswer();
+        }
+
+        @Override
+        public void start(@Nullable Duration left) {
+            waits(false);
+            confined(() -> run(left));
+        }
+
+        @Override
+        public void refuse() {
+            waits(false);
+            failed(operations.waitedTooLong());
         }
     }
 }

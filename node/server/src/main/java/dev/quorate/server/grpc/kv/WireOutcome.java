@@ -1,7 +1,6 @@
 package dev.quorate.server.grpc.kv;
 
 import com.google.rpc.Status;
-import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.grpc.wire.FieldWriter;
 import dev.quorate.server.grpc.wire.WireMessage;
@@ -21,8 +20,8 @@ final class WireOutcome<T> extends WireMessage {
     }
 
     /** Throws if the answer cannot be sent, while its operation can still be failed. */
-    static WireMessage answered(long id, int field, KeyCall kind, ClientAnswer answer) {
-        WireMessage outcome = new WireOutcome<>(id, field, answer, kind.answer);
+    static <A> WireMessage answered(long id, int field, FieldWriter.Layout<A> layout, A answer) {
+        WireMessage outcome = new WireOutcome<>(id, field, answer, layout);
         var unused = outcome.size();
         return outcome;
     }

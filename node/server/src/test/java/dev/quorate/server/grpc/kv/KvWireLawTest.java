@@ -20,6 +20,7 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
@@ -48,6 +49,8 @@ import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.TransactGetRequest;
+import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.proto.kv.v1.WriteOptions;
@@ -71,13 +74,18 @@ import org.junit.jupiter.api.Test;
 class KvWireLawTest {
     private static final String NO_KIND = "of no kind";
 
+    /** Their generated classes read them. */
+    private static final Set<String> TRANSACTIONS = Set.of("transact_write", "transact_get");
+
     private static byte[] anyEncoding(long seed, Descriptor type) {
-        return new Encodings(new Random(seed), field -> null, Set.of()).any(type);
+        return new Encodings(new Random(seed), field -> null, TRANSACTIONS).any(type);
     }
 
-    private static Object decoded(@Nullable KeyRequest request) {
+    private static Object decoded(@Nullable PipelinedRequest request) {
         if (request == null) {
             return NO_KIND;
+        } else if (request instanceof TransactionRequest transaction) {
+            return transaction.decoded("ann", false);
         }
         return request instanceof GetFields get ? get.decoded() : ((WriteFields) request).decoded();
     }
@@ -91,6 +99,10 @@ class KvWireLawTest {
             return GeneratedKvCodec.delete(delete);
         } else if (request instanceof IncrementRequest increment) {
             return GeneratedKvCodec.increment(increment);
+        } else if (request instanceof TransactWriteRequest write) {
+            return TransactionCodec.write(write, "ann", false);
+        } else if (request instanceof TransactGetRequest read) {
+            return TransactionCodec.get(read);
         }
         return request instanceof UpdateSetRequest update ? GeneratedKvCodec.updateSet(update) : NO_KIND;
     }
@@ -132,6 +144,59 @@ class KvWireLawTest {
                                     .map(each -> Arrays.asList(each.getId(), timeout(each), convertedMember(each)))
                                     .toList()));
         });
+    }
+
+    @Test
+    void aTransactionIsMergedIntoOneOfItsKindAndReplacesAnyOtherRequest() throws Exception {
+        Operation.Builder write = Operation.newBuilder();
+        write.getTransactWriteBuilder().addActionsBuilder().setDelete(true);
+        Operation.Builder read = Operation.newBuilder();
+        read.getTransactGetBuilder().addItemsBuilder().setBucket("b");
+        Operation.Builder get = Operation.newBuilder().setGet(GetRequest.getDefaultInstance());
+
+        for (Operation.Builder first : List.of(write, read, get)) {
+            for (Operation.Builder second : List.of(write, read, get)) {
+                ByteString both =
+                        first.build().toByteString().concat(second.build().toByteString());
+                byte[] message = ByteString.copyFrom(new byte[] {10, (byte) both.size()})
+                        .concat(both)
+                        .toByteArray();
+
+                assertThat(decoded(decode(message, OperationBatch::read)
+                                .operations()
+                                .get(0)
+                                .request()))
+                        .isEqualTo(convertedMember(
+                                PipelineRequest.parseFrom(message).getOperations(0)));
+            }
+        }
+    }
+
+    @Test
+    void theLargestAtomicReadFitsIntoAMessageOfAPipeline() {
+        long millis = 4_000_000_000_999L;
+        int valueBytes = ClientTransaction.MAX_ANSWER_BYTES / ClientTransaction.MAX_ACTIONS - 200;
+        Sibling value = new Sibling(
+                new Dot(new Actor(9_999, 9_999, -1), 1L << 61),
+                HybridClock.ofMillis(millis),
+                Sibling.Content.VALUE,
+                Bytes.owning(new byte[valueBytes]),
+                1 << 28,
+                false,
+                0,
+                0);
+        List<NodeId> majority = Collections.nCopies(9, new NodeId(9_999));
+        Report report = new Report(new NodeId(9_999), majority, 9, 9, List.of());
+        ClientAnswer read = new ClientAnswer(
+                List.of(value), Bytes.owning(new byte[200]), report, false, millis, millis, millis, millis);
+        var answer = new ClientTransaction.TransactionAnswer(
+                List.of(), Collections.nCopies(ClientTransaction.MAX_ACTIONS, read));
+        OutcomeBatch batch = new OutcomeBatch();
+        batch.epoch = batch.timeMillis = batch.leadMillis = millis;
+        batch.outcomes.add(
+                WireOutcome.answered(-1, Outcome.TRANSACT_GET_FIELD_NUMBER, TransactionCodec::values, answer));
+
+        assertThat(batch.size()).isBetween(ClientTransaction.MAX_ANSWER_BYTES, KvGrpcService.MESSAGE_BYTES);
     }
 
     private static @Nullable Duration timeout(Operation operation) {
@@ -203,7 +268,7 @@ class KvWireLawTest {
             Status error = Status.newBuilder().setCode(random.nextInt(3)).build();
             OutcomeBatch batch = new OutcomeBatch();
             for (KeyCall kind : KeyCall.values()) {
-                batch.outcomes.add(WireOutcome.answered(id, kind.pipelineField, kind, answer));
+                batch.outcomes.add(WireOutcome.answered(id, kind.pipelineField, kind.answer, answer));
             }
             batch.outcomes.add(WireOutcome.failed(id, Outcome.ERROR_FIELD_NUMBER, error));
             batch.load = random.nextInt(3);
@@ -236,7 +301,8 @@ class KvWireLawTest {
                         .build();
                 expected.setShare(batch.share).setGreeting(batch.greeting);
             }
-            Function<KeyCall, WireMessage> ofMany = kind -> WireOutcome.answered(index, kind.multiField, kind, answer);
+            Function<KeyCall, WireMessage> ofMany =
+                    kind -> WireOutcome.answered(index, kind.multiField, kind.answer, answer);
             MultiWriteResponse.Builder write = MultiWriteResponse.newBuilder().setIndex(index);
 
             assertSame(batch, expected.build());
@@ -297,7 +363,7 @@ class KvWireLawTest {
         ClientAnswer answer = new ClientAnswer(
                 List.of(stored), Bytes.EMPTY, anyAnswer(new Random(1)).report());
 
-        assertThatThrownBy(() -> WireOutcome.answered(1, KeyCall.GET.pipelineField, KeyCall.GET, answer))
+        assertThatThrownBy(() -> WireOutcome.answered(1, KeyCall.GET.pipelineField, KeyCall.GET.answer, answer))
                 .hasMessageContaining("is still in its stored form");
     }
 
@@ -374,7 +440,9 @@ class KvWireLawTest {
         assertHasOnly(MultiWriteRequest.getDescriptor(), "writes");
         assertHasOnly(MultiWriteRequest.Write.getDescriptor(), "put delete increment update_set");
         assertHasOnly(PipelineRequest.getDescriptor(), "operations");
-        assertHasOnly(Operation.getDescriptor(), "id timeout get put delete increment update_set");
+        assertHasOnly(
+                Operation.getDescriptor(),
+                "id timeout get put delete increment update_set transact_write transact_get");
 
         assertHasOnly(GetResponse.getDescriptor(), "siblings context report weak_not_found partial time");
         assertHasOnly(PutResponse.getDescriptor(), "context siblings report version");
@@ -396,6 +464,7 @@ class KvWireLawTest {
         assertHasOnly(
                 PipelineResponse.getDescriptor(),
                 "greeting outcomes load epoch share pong time_millis lead_millis backlog");
-        assertHasOnly(Outcome.getDescriptor(), "id get put delete error increment update_set");
+        assertHasOnly(
+                Outcome.getDescriptor(), "id get put delete error increment update_set transact_write transact_get");
     }
 }

@@ -33,6 +33,9 @@ import org.junit.jupiter.api.Test;
 class PipelineStreamTest {
     private static final int OPERATIONS = 1000;
 
+    /** More than the window for transactions can grow to in a test. */
+    private static final int CROWD_KEYS = 1_000_000;
+
     private final LoopMetrics metrics = new LoopMetrics();
     private final ManualTime time = new ManualTime();
     private final List<Throwable> defects = new CopyOnWriteArrayList<>();
@@ -177,6 +180,94 @@ class PipelineStreamTest {
         onLoop(() -> time.pass(Duration.ofMillis(130)));
 
         assertThat(outcomes()).extracting(PipelineResponse.Outcome::getId).contains(2L);
+    }
+
+    @Test
+    void aTransactionWaitsForItsWindowAsABacklogWhileLaterOperationsPass() throws Exception {
+        onLoop(() -> call.connection().queue().transactionBegan(CROWD_KEYS));
+        onLoop(() -> stream.onNext(
+                StreamClient.sent(transaction(1, 10).mergeFrom(get(2)).build())));
+        onLoop(() -> time.pass(Duration.ofMillis(30)));
+        onLoop(() -> stream.onNext(StreamClient.sent(PipelineRequest.getDefaultInstance())));
+        assertThat(outcomes()).singleElement().matches(PipelineResponse.Outcome::hasGet);
+        assertThat(client.messages)
+                .filteredOn(PipelineResponse::getPong)
+                .singleElement()
+                .matches(PipelineResponse::getBacklog);
+
+        onLoop(() -> call.connection().queue().transactionEnded(CROWD_KEYS, 1));
+        onLoop(() -> time.pass(Duration.ZERO));
+
+        // Core has looked at it: the bucket is of another type.
+        assertThat(outcomes()).hasSize(2).last().satisfies(outcome -> {
+            assertThat(outcome.getId()).isOne();
+            assertThat(outcome.getError().getMessage()).contains("linearizable");
+        });
+        assertThat(metrics.value("client_overloaded_total")).isZero();
+        assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    @Test
+    void aTransactionThatWaitsForItsWindowIsRefusedAfterHalfOfItsTimeout() throws Exception {
+        onLoop(() -> call.connection().queue().transactionBegan(CROWD_KEYS));
+        onLoop(() -> stream.onNext(StreamClient.sent(transaction(1, 10).build())));
+        onLoop(() -> time.pass(Duration.ofMillis(90)));
+        assertThat(outcomes()).isEmpty();
+
+        onLoop(() -> time.pass(Duration.ofMillis(40)));
+
+        assertThat(outcomes())
+                .singleElement()
+                .matches(outcome -> outcome.getError().getCode() == io.grpc.Status.Code.RESOURCE_EXHAUSTED.value());
+        assertThat(metrics.value("client_overloaded_total")).isOne();
+        assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    @Test
+    void aTransactionThatWouldWaitInAFullQueueIsRefusedAtOnce() throws Exception {
+        onLoop(() -> {
+            call.connection().queue().transactionBegan(CROWD_KEYS);
+            capacity.arrived(128 << 20);
+        });
+
+        onLoop(() -> stream.onNext(StreamClient.sent(transaction(1, 10).build())));
+        onLoop(() -> stream.onNext(StreamClient.sent(transaction(2, 10).build())));
+        onLoop(() -> time.pass(Duration.ZERO));
+
+        assertThat(outcomes()).singleElement().satisfies(outcome -> {
+            assertThat(outcome.getId()).isEqualTo(2);
+            assertThat(outcome.getError().getCode()).isEqualTo(io.grpc.Status.Code.RESOURCE_EXHAUSTED.value());
+        });
+    }
+
+    @Test
+    void waitingTransactionsLimitTheReadAheadAndEndWithTheirStream() throws Exception {
+        onLoop(() -> call.connection().queue().transactionBegan(CROWD_KEYS));
+        for (int sent = 0; sent < client.requested && sent < 100; sent++) {
+            PipelineRequest large = transaction(sent, 1 << 20).build();
+            onLoop(() -> stream.onNext(StreamClient.sent(large)));
+            onLoop(() -> time.pass(Duration.ZERO));
+        }
+        assertThat(outcomes()).isEmpty();
+        assertThat(metrics.value("admission_arriving_bytes")).isBetween(4L << 20, 6L << 20);
+
+        onLoop(() -> stream.onError(new IllegalStateException("cancelled")));
+        onLoop(() -> time.pass(Duration.ofMillis(30)));
+        assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    /** It has a timeout of 200 ms. */
+    private static PipelineRequest.Builder transaction(int id, int valueBytes) {
+        PipelineRequest.Builder request = PipelineRequest.newBuilder();
+        PipelineRequest.Operation.Builder operation =
+                request.addOperationsBuilder().setId(id);
+        operation
+                .getTransactWriteBuilder()
+                .addActionsBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setPut(ByteString.copyFrom(new byte[valueBytes]));
+        operation.getTimeoutBuilder().setNanos(200_000_000);
+        return request;
     }
 
     /** It has a timeout of 200 ms. */
