@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * the client's loop.
  */
 final class Dispatcher {
+    // A larger transaction gains nothing from a stream, and would delay its other operations.
+    private static final int MAX_STREAMED_TRANSACTION_KEYS = 16;
+    private static final int MAX_STREAMED_TRANSACTION_BYTES = 64 << 10;
+
     private final NodeConnection connection;
     private final ClientLoop loop;
     private final Channel channel;
@@ -158,7 +162,7 @@ final class Dispatcher {
             if (exchange == null || full) {
                 break;
             }
-            if (exchange.kind().isUnary()) {
+            if (!isStreamed(exchange)) {
                 sendAsCall(exchange, countCall(exchange), nowNanos);
                 continue;
             }
@@ -179,7 +183,16 @@ final class Dispatcher {
         }
     }
 
-    /** A transaction counts on the stream whose connection it shares. The result must learn of its end. */
+    private boolean isStreamed(Exchange exchange) {
+        if (!exchange.kind().isTransaction()) {
+            return !exchange.kind().isPage();
+        }
+        return connection.streamsTransactions()
+                && exchange.keys() <= MAX_STREAMED_TRANSACTION_KEYS
+                && exchange.size() <= MAX_STREAMED_TRANSACTION_BYTES;
+    }
+
+    /** A unary transaction counts on the stream whose connection it shares. The result must learn of its end. */
     private UnaryCall.End countCall(Exchange exchange) {
         PipelineStream beside = connection.greetedStream();
         if (beside == null || exchange.bypassesLimit()) {
@@ -217,9 +230,10 @@ final class Dispatcher {
             Exchange exchange = outstanding.tenant(outcome.getId());
             from.answered(outcome, exchange);
             if (exchange != null) {
-                if (outcome.hasError()) {
+                boolean timed = exchange.kind().isTimed();
+                if (timed && outcome.hasError()) {
                     cost.failed(nowNanos - exchange.sentAtNanos, nowNanos);
-                } else {
+                } else if (timed) {
                     cost.served(nowNanos - exchange.sentAtNanos, nowNanos);
                 }
                 outstanding.release(exchange);
@@ -240,6 +254,8 @@ final class Dispatcher {
             case DELETE -> exchange.deleted(connection, outcome.getDelete());
             case INCREMENT -> exchange.incremented(connection, outcome.getIncrement());
             case UPDATE_SET -> exchange.setUpdated(connection, outcome.getUpdateSet());
+            case TRANSACT_WRITE -> exchange.committed(connection, outcome.getTransactWrite());
+            case TRANSACT_GET -> exchange.gotAtomically(connection, outcome.getTransactGet());
             case ERROR ->
                 exchange.failed(
                         connection,

@@ -33,9 +33,13 @@ public abstract class Exchange {
         TRANSACT_WRITE,
         TRANSACT_GET;
 
-        /** Pages and transactions are always calls of their own: the pipeline has no such operations. */
-        public boolean isUnary() {
-            return isPage() || this == TRANSACT_WRITE || this == TRANSACT_GET;
+        /** Whether its duration counts for the {@link NodeCost}. That of a page or a transaction would make the node look slow to gets and puts. */
+        boolean isTimed() {
+            return !isPage() && !isTransaction();
+        }
+
+        boolean isTransaction() {
+            return this == TRANSACT_WRITE || this == TRANSACT_GET;
         }
 
         boolean isPage() {

@@ -163,6 +163,11 @@ public final class NodeConnection {
         return greeting == null ? 0 : greeting.getEpoch();
     }
 
+    /** Whether the node has offered in its greeting to take transactions in its streams. */
+    boolean streamsTransactions() {
+        return greeting != null && greeting.getTransactions();
+    }
+
     /** Exchanges that are queued or unanswered here. */
     public int inFlight() {
         return dispatcher.inFlight();

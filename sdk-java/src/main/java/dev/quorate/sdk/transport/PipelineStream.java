@@ -9,6 +9,8 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.TransactGetRequest;
+import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.sdk.attempts.SendLimit;
 import dev.quorate.sdk.attempts.StreamLag;
@@ -43,7 +45,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER);
 
     /** What the limit knows of an attempt that the client has given up. The node still works on it. */
-    private record Abandoned(long number, int size) {}
+    private record Abandoned(long number, int keys, int size) {}
 
     private final NodeConnection connection;
     private final ClientCall<PipelineRequest, PipelineResponse> call;
@@ -177,7 +179,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** Adds an exchange that has its id to the next message, and returns whether that is full. */
     boolean add(Exchange exchange) {
         exchange.stream = this;
-        exchange.number = exchange.isUrgent() ? 0 : counted.sent(exchange.size());
+        exchange.number = exchange.isUrgent() ? 0 : counted.sent(exchange.keys(), exchange.size());
         expectMessageBy(exchange.deadlineNanos());
         batch.add(exchange);
         batchBytes += exchange.size();
@@ -209,7 +211,9 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             case DELETE -> operation.setDelete((DeleteRequest) request);
             case INCREMENT -> operation.setIncrement((IncrementRequest) request);
             case UPDATE_SET -> operation.setUpdateSet((UpdateSetRequest) request);
-            case SCAN, CHANGES, QUERY, TRANSACT_WRITE, TRANSACT_GET ->
+            case TRANSACT_WRITE -> operation.setTransactWrite((TransactWriteRequest) request);
+            case TRANSACT_GET -> operation.setTransactGet((TransactGetRequest) request);
+            case SCAN, CHANGES, QUERY ->
                 throw new IllegalStateException("a " + exchange.kind() + " is no operation of a pipeline");
         }
         return operation;
@@ -218,7 +222,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** The exchange gets no callback, but counts until its answer. */
     void abandon(Exchange exchange) {
         if (exchange.number != 0) {
-            abandoned.put(exchange.id, new Abandoned(exchange.number, exchange.size()));
+            abandoned.put(exchange.id, new Abandoned(exchange.number, exchange.keys(), exchange.size()));
         }
     }
 
@@ -226,9 +230,9 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     void answered(PipelineResponse.Outcome outcome, @Nullable Exchange exchange) {
         Abandoned former = exchange == null ? abandoned.remove(outcome.getId()) : null;
         if (former != null) {
-            counted.answered(former.number, former.size, !outcome.hasError());
+            counted.answered(former.number, former.keys, former.size, !outcome.hasError());
         } else if (exchange != null && exchange.number != 0) {
-            counted.answered(exchange.number, exchange.size(), !outcome.hasError());
+            counted.answered(exchange.number, exchange.keys(), exchange.size(), !outcome.hasError());
         }
     }
 

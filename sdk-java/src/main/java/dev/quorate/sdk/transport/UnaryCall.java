@@ -31,7 +31,7 @@ import io.grpc.Status;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one operation as a unary gRPC call: each page of a scan, a query or a feed, each transaction, and every operation if the client does not pipeline. */
+/** Sends one operation as a unary gRPC call: each page of a scan, a query or a feed, each transaction that no stream takes, and every operation if the client does not pipeline. */
 final class UnaryCall {
     /** Learns of the end of the call, also if its exchange was forgotten. */
     interface End {
@@ -110,8 +110,7 @@ final class UnaryCall {
     private void ended(Status status, Metadata trailers, @Nullable Object response) {
         dispatcher.callEnded();
         long nowNanos = connection.nanos();
-        // The time of a page or a transaction would make the node look slow to gets and puts.
-        boolean timed = !exchange.kind().isUnary();
+        boolean timed = exchange.kind().isTimed();
         if (!status.isOk() || response == null) {
             Failure failure = Failures.ofCall(status, trailers, connection.node(), connection.address(), boot);
             if (failure.kind() == Failure.Kind.ANSWERED) {

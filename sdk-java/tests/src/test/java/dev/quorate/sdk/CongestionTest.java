@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The only node answers pings, but no call for the key "slow" until the test lets it. */
 class CongestionTest {
@@ -84,22 +86,24 @@ class CongestionTest {
         assertThat(node.commits).hasSize(100);
     }
 
-    @Test
-    void aTransactionWeighsAsMuchAsItsKeys() {
+    /** The first travel in the stream, and the second as unary calls. */
+    @ParameterizedTest
+    @CsvSource({"16, 4", "30, 3"})
+    void aTransactionWeighsAsMuchAsItsKeys(int keys, int sent) {
         connect(true);
         var commits = IntStream.range(0, 10)
                 .mapToObj(i -> {
                     Transaction transaction = client.transaction().delete(bucket, "slow");
-                    for (int key = 1; key < 30; key++) {
+                    for (int key = 1; key < keys; key++) {
                         transaction = transaction.delete(bucket, "k" + key);
                     }
                     return transaction.commitAsync();
                 })
                 .toList();
         probe.awaitNode(node.address(), Node::isBackedUp);
-        await().until(() -> node.commits.size() >= 3);
+        await().until(() -> node.commits.size() >= sent);
         assertThat(bucket.scan().iterator().hasNext()).isFalse();
-        assertThat(node.commits).hasSize(3);
+        assertThat(node.commits).hasSize(sent);
 
         resumed.complete(null);
 

@@ -25,6 +25,8 @@ import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.proto.kv.v1.TransactGetRequest;
+import dev.quorate.proto.kv.v1.TransactGetResponse;
 import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.proto.kv.v1.TransactWriteResponse;
 import dev.quorate.proto.kv.v1.UpdateSetResponse;
@@ -110,6 +112,9 @@ final class FakeNode {
     final Collection<ScanRequest> scans = new ConcurrentLinkedQueue<>();
     final Collection<QueryRequest> queries = new ConcurrentLinkedQueue<>();
     final Collection<TransactWriteRequest> commits = new ConcurrentLinkedQueue<>();
+    /** Transactions and atomic reads that came as calls of their own. */
+    final AtomicInteger unaryTransactions = new AtomicInteger();
+
     final AtomicInteger messages = new AtomicInteger();
     final AtomicInteger largestMessage = new AtomicInteger();
     final AtomicInteger topologiesAsked = new AtomicInteger();
@@ -123,6 +128,9 @@ final class FakeNode {
 
     /** False as behind a proxy that does not pass them on. */
     volatile boolean knowsQueries = true;
+
+    /** What its greetings say. */
+    volatile boolean streamsTransactions = true;
 
     volatile boolean greets = true;
     volatile CompletableFuture<?> greetsAfter = CompletableFuture.completedFuture(null);
@@ -490,6 +498,21 @@ final class FakeNode {
                 kind, key.toStringUtf8(), context, options.getRequestId(), options.getAttempt(), options.getIfAbsent());
     }
 
+    private Received noteCommit(TransactWriteRequest request) {
+        commits.add(request);
+        String key = request.getActions(0).getKey().toStringUtf8();
+        return new Received("commit", key, ByteString.EMPTY, request.getRequestId(), 0, false);
+    }
+
+    /** Nothing is stored. Each action gets its place as its version, from 1. */
+    private static TransactWriteResponse resultsOf(TransactWriteRequest request) {
+        TransactWriteResponse.Builder response = TransactWriteResponse.newBuilder();
+        for (int place = 1; place <= request.getActionsCount(); place++) {
+            response.addResultsBuilder().setVersion(place);
+        }
+        return response.build();
+    }
+
     private static final Status STARTING =
             status(Code.UNAVAILABLE, "NODE_STARTING", "the node is recovering the log", Map.of());
 
@@ -524,6 +547,13 @@ final class FakeNode {
                         operation.getIncrement().getKey(),
                         ByteString.EMPTY,
                         operation.getIncrement().getOptions());
+            case TRANSACT_WRITE -> noteCommit(operation.getTransactWrite());
+            case TRANSACT_GET ->
+                received(
+                        "atomic read",
+                        operation.getTransactGet().getItems(0).getKey(),
+                        ByteString.EMPTY,
+                        WriteOptions.getDefaultInstance());
             case OP_NOT_SET -> throw new IllegalArgumentException("not faked");
         };
         received.add(request);
@@ -555,6 +585,16 @@ final class FakeNode {
                 outcome.setUpdateSet(UpdateSetResponse.newBuilder().setReport(report()));
             case INCREMENT ->
                 outcome.getIncrementBuilder().setValue(operation.getIncrement().getAmount());
+            case TRANSACT_WRITE -> outcome.setTransactWrite(resultsOf(operation.getTransactWrite()));
+            case TRANSACT_GET -> {
+                for (TransactGetRequest.Item item : operation.getTransactGet().getItemsList()) {
+                    outcome.getTransactGetBuilder()
+                            .addResponses(get(GetRequest.newBuilder()
+                                    .setBucket(item.getBucket())
+                                    .setKey(item.getKey())
+                                    .build()));
+                }
+            }
             case OP_NOT_SET -> throw new IllegalArgumentException("not faked");
         }
         if (chosen instanceof Reaction.ServeInSilence) {
@@ -674,6 +714,7 @@ final class FakeNode {
                                         .setLoops(loops)
                                         .setLoop(loop)
                                         .setPings(true)
+                                        .setTransactions(streamsTransactions)
                                         .setClusterId(greetsAsCluster)
                                         .setEpoch(cluster.epoch))
                                 .build()));
@@ -784,12 +825,10 @@ final class FakeNode {
 
         @Override
         public void transactWrite(TransactWriteRequest request, StreamObserver<TransactWriteResponse> response) {
-            commits.add(request);
-            String key = request.getActions(0).getKey().toStringUtf8();
-            Reaction chosen =
-                    reaction.apply(new Received("commit", key, ByteString.EMPTY, request.getRequestId(), 0, false));
+            unaryTransactions.incrementAndGet();
+            Reaction chosen = reaction.apply(noteCommit(request));
             Runnable commit = () -> {
-                response.onNext(TransactWriteResponse.getDefaultInstance());
+                response.onNext(resultsOf(request));
                 response.onCompleted();
             };
             if (chosen instanceof Reaction.Refuse refusal) {
@@ -799,6 +838,15 @@ final class FakeNode {
             } else if (!(chosen instanceof Reaction.Silence)) {
                 commit.run();
             }
+        }
+
+        @Override
+        public void transactGet(TransactGetRequest request, StreamObserver<TransactGetResponse> response) {
+            unaryTransactions.incrementAndGet();
+            unary(
+                    PipelineRequest.Operation.newBuilder().setTransactGet(request),
+                    response,
+                    PipelineResponse.Outcome::getTransactGet);
         }
 
         private <A> void unary(
