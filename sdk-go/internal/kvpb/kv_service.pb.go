@@ -2429,6 +2429,8 @@ type PipelineRequest_Operation struct {
 	//	*PipelineRequest_Operation_Delete
 	//	*PipelineRequest_Operation_Increment
 	//	*PipelineRequest_Operation_UpdateSet
+	//	*PipelineRequest_Operation_TransactWrite
+	//	*PipelineRequest_Operation_TransactGet
 	Op            isPipelineRequest_Operation_Op `protobuf_oneof:"op"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2530,6 +2532,24 @@ func (x *PipelineRequest_Operation) GetUpdateSet() *UpdateSetRequest {
 	return nil
 }
 
+func (x *PipelineRequest_Operation) GetTransactWrite() *TransactWriteRequest {
+	if x != nil {
+		if x, ok := x.Op.(*PipelineRequest_Operation_TransactWrite); ok {
+			return x.TransactWrite
+		}
+	}
+	return nil
+}
+
+func (x *PipelineRequest_Operation) GetTransactGet() *TransactGetRequest {
+	if x != nil {
+		if x, ok := x.Op.(*PipelineRequest_Operation_TransactGet); ok {
+			return x.TransactGet
+		}
+	}
+	return nil
+}
+
 type isPipelineRequest_Operation_Op interface {
 	isPipelineRequest_Operation_Op()
 }
@@ -2554,6 +2574,14 @@ type PipelineRequest_Operation_UpdateSet struct {
 	UpdateSet *UpdateSetRequest `protobuf:"bytes,7,opt,name=update_set,json=updateSet,proto3,oneof"`
 }
 
+type PipelineRequest_Operation_TransactWrite struct {
+	TransactWrite *TransactWriteRequest `protobuf:"bytes,8,opt,name=transact_write,json=transactWrite,proto3,oneof"`
+}
+
+type PipelineRequest_Operation_TransactGet struct {
+	TransactGet *TransactGetRequest `protobuf:"bytes,9,opt,name=transact_get,json=transactGet,proto3,oneof"`
+}
+
 func (*PipelineRequest_Operation_Get) isPipelineRequest_Operation_Op() {}
 
 func (*PipelineRequest_Operation_Put) isPipelineRequest_Operation_Op() {}
@@ -2564,6 +2592,10 @@ func (*PipelineRequest_Operation_Increment) isPipelineRequest_Operation_Op() {}
 
 func (*PipelineRequest_Operation_UpdateSet) isPipelineRequest_Operation_Op() {}
 
+func (*PipelineRequest_Operation_TransactWrite) isPipelineRequest_Operation_Op() {}
+
+func (*PipelineRequest_Operation_TransactGet) isPipelineRequest_Operation_Op() {}
+
 type PipelineResponse_Greeting struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
@@ -2573,6 +2605,7 @@ type PipelineResponse_Greeting struct {
 	Loops         uint32                 `protobuf:"varint,5,opt,name=loops,proto3" json:"loops,omitempty"`
 	Loop          uint32                 `protobuf:"varint,6,opt,name=loop,proto3" json:"loop,omitempty"`
 	Pings         bool                   `protobuf:"varint,7,opt,name=pings,proto3" json:"pings,omitempty"`
+	Transactions  bool                   `protobuf:"varint,8,opt,name=transactions,proto3" json:"transactions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2656,6 +2689,13 @@ func (x *PipelineResponse_Greeting) GetPings() bool {
 	return false
 }
 
+func (x *PipelineResponse_Greeting) GetTransactions() bool {
+	if x != nil {
+		return x.Transactions
+	}
+	return false
+}
+
 type PipelineResponse_Outcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2667,6 +2707,8 @@ type PipelineResponse_Outcome struct {
 	//	*PipelineResponse_Outcome_Error
 	//	*PipelineResponse_Outcome_Increment
 	//	*PipelineResponse_Outcome_UpdateSet
+	//	*PipelineResponse_Outcome_TransactWrite
+	//	*PipelineResponse_Outcome_TransactGet
 	Outcome       isPipelineResponse_Outcome_Outcome `protobuf_oneof:"outcome"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2770,6 +2812,24 @@ func (x *PipelineResponse_Outcome) GetUpdateSet() *UpdateSetResponse {
 	return nil
 }
 
+func (x *PipelineResponse_Outcome) GetTransactWrite() *TransactWriteResponse {
+	if x != nil {
+		if x, ok := x.Outcome.(*PipelineResponse_Outcome_TransactWrite); ok {
+			return x.TransactWrite
+		}
+	}
+	return nil
+}
+
+func (x *PipelineResponse_Outcome) GetTransactGet() *TransactGetResponse {
+	if x != nil {
+		if x, ok := x.Outcome.(*PipelineResponse_Outcome_TransactGet); ok {
+			return x.TransactGet
+		}
+	}
+	return nil
+}
+
 type isPipelineResponse_Outcome_Outcome interface {
 	isPipelineResponse_Outcome_Outcome()
 }
@@ -2798,6 +2858,14 @@ type PipelineResponse_Outcome_UpdateSet struct {
 	UpdateSet *UpdateSetResponse `protobuf:"bytes,7,opt,name=update_set,json=updateSet,proto3,oneof"`
 }
 
+type PipelineResponse_Outcome_TransactWrite struct {
+	TransactWrite *TransactWriteResponse `protobuf:"bytes,8,opt,name=transact_write,json=transactWrite,proto3,oneof"`
+}
+
+type PipelineResponse_Outcome_TransactGet struct {
+	TransactGet *TransactGetResponse `protobuf:"bytes,9,opt,name=transact_get,json=transactGet,proto3,oneof"`
+}
+
 func (*PipelineResponse_Outcome_Get) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_Put) isPipelineResponse_Outcome_Outcome() {}
@@ -2809,6 +2877,10 @@ func (*PipelineResponse_Outcome_Error) isPipelineResponse_Outcome_Outcome() {}
 func (*PipelineResponse_Outcome_Increment) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_UpdateSet) isPipelineResponse_Outcome_Outcome() {}
+
+func (*PipelineResponse_Outcome_TransactWrite) isPipelineResponse_Outcome_Outcome() {}
+
+func (*PipelineResponse_Outcome_TransactGet) isPipelineResponse_Outcome_Outcome() {}
 
 type TransactWriteRequest_Action struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -3323,11 +3395,11 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x06cursor\x18\x02 \x01(\fR\x06cursor\x12\x1a\n" +
 	"\bcomplete\x18\x03 \x01(\bR\bcomplete\x12#\n" +
 	"\rmissing_nodes\x18\x04 \x03(\tR\fmissingNodes\x12\x1b\n" +
-	"\tcaught_up\x18\x05 \x01(\bR\bcaughtUp\"\xdf\x03\n" +
+	"\tcaught_up\x18\x05 \x01(\bR\bcaughtUp\"\xfb\x04\n" +
 	"\x0fPipelineRequest\x12K\n" +
 	"\n" +
 	"operations\x18\x01 \x03(\v2+.quorate.sdkgo.v1.PipelineRequest.OperationR\n" +
-	"operations\x1a\xfe\x02\n" +
+	"operations\x1a\x9a\x04\n" +
 	"\tOperation\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x123\n" +
 	"\atimeout\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\atimeout\x120\n" +
@@ -3336,8 +3408,10 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x06delete\x18\x05 \x01(\v2\x1f.quorate.sdkgo.v1.DeleteRequestH\x00R\x06delete\x12B\n" +
 	"\tincrement\x18\x06 \x01(\v2\".quorate.sdkgo.v1.IncrementRequestH\x00R\tincrement\x12C\n" +
 	"\n" +
-	"update_set\x18\a \x01(\v2\".quorate.sdkgo.v1.UpdateSetRequestH\x00R\tupdateSetB\x04\n" +
-	"\x02op\"\x9d\a\n" +
+	"update_set\x18\a \x01(\v2\".quorate.sdkgo.v1.UpdateSetRequestH\x00R\tupdateSet\x12O\n" +
+	"\x0etransact_write\x18\b \x01(\v2&.quorate.sdkgo.v1.TransactWriteRequestH\x00R\rtransactWrite\x12I\n" +
+	"\ftransact_get\x18\t \x01(\v2$.quorate.sdkgo.v1.TransactGetRequestH\x00R\vtransactGetB\x04\n" +
+	"\x02op\"\xdf\b\n" +
 	"\x10PipelineResponse\x12G\n" +
 	"\bgreeting\x18\x01 \x01(\v2+.quorate.sdkgo.v1.PipelineResponse.GreetingR\bgreeting\x12F\n" +
 	"\boutcomes\x18\x02 \x03(\v2*.quorate.sdkgo.v1.PipelineResponse.OutcomeR\boutcomes\x12\x12\n" +
@@ -3349,7 +3423,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"timeMillis\x12\x1f\n" +
 	"\vlead_millis\x18\b \x01(\x03R\n" +
 	"leadMillis\x12\x1d\n" +
-	"\abacklog\x18\t \x01(\bH\x01R\abacklog\x88\x01\x01\x1a\xa7\x01\n" +
+	"\abacklog\x18\t \x01(\bH\x01R\abacklog\x88\x01\x01\x1a\xcb\x01\n" +
 	"\bGreeting\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x12\n" +
 	"\x04boot\x18\x02 \x01(\x06R\x04boot\x12\x1d\n" +
@@ -3358,7 +3432,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05loops\x18\x05 \x01(\rR\x05loops\x12\x12\n" +
 	"\x04loop\x18\x06 \x01(\rR\x04loop\x12\x14\n" +
-	"\x05pings\x18\a \x01(\bR\x05pings\x1a\xfd\x02\n" +
+	"\x05pings\x18\a \x01(\bR\x05pings\x12\"\n" +
+	"\ftransactions\x18\b \x01(\bR\ftransactions\x1a\x9b\x04\n" +
 	"\aOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x121\n" +
 	"\x03get\x18\x02 \x01(\v2\x1d.quorate.sdkgo.v1.GetResponseH\x00R\x03get\x121\n" +
@@ -3367,7 +3442,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x05error\x18\x05 \x01(\v2\x12.google.rpc.StatusH\x00R\x05error\x12C\n" +
 	"\tincrement\x18\x06 \x01(\v2#.quorate.sdkgo.v1.IncrementResponseH\x00R\tincrement\x12D\n" +
 	"\n" +
-	"update_set\x18\a \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSetB\t\n" +
+	"update_set\x18\a \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSet\x12P\n" +
+	"\x0etransact_write\x18\b \x01(\v2'.quorate.sdkgo.v1.TransactWriteResponseH\x00R\rtransactWrite\x12J\n" +
+	"\ftransact_get\x18\t \x01(\v2%.quorate.sdkgo.v1.TransactGetResponseH\x00R\vtransactGetB\t\n" +
 	"\aoutcomeB\b\n" +
 	"\x06_shareB\n" +
 	"\n" +
@@ -3549,46 +3626,50 @@ var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
 	8,  // 57: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
 	10, // 58: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
 	12, // 59: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	5,  // 60: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	7,  // 61: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	9,  // 62: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	44, // 63: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	11, // 64: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	13, // 65: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	40, // 66: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
-	41, // 67: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
-	3,  // 68: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	4,  // 69: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	6,  // 70: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	8,  // 71: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	10, // 72: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	12, // 73: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	14, // 74: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	16, // 75: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	24, // 76: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	18, // 77: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	22, // 78: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	20, // 79: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
-	26, // 80: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
-	28, // 81: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
-	5,  // 82: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	7,  // 83: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	9,  // 84: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	11, // 85: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	13, // 86: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	15, // 87: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	17, // 88: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	25, // 89: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	19, // 90: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	23, // 91: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	21, // 92: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
-	27, // 93: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
-	29, // 94: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
-	82, // [82:95] is the sub-list for method output_type
-	69, // [69:82] is the sub-list for method input_type
-	69, // [69:69] is the sub-list for extension type_name
-	69, // [69:69] is the sub-list for extension extendee
-	0,  // [0:69] is the sub-list for field type_name
+	26, // 60: quorate.sdkgo.v1.PipelineRequest.Operation.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteRequest
+	28, // 61: quorate.sdkgo.v1.PipelineRequest.Operation.transact_get:type_name -> quorate.sdkgo.v1.TransactGetRequest
+	5,  // 62: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	7,  // 63: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	9,  // 64: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	44, // 65: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	11, // 66: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	13, // 67: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	27, // 68: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteResponse
+	29, // 69: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_get:type_name -> quorate.sdkgo.v1.TransactGetResponse
+	40, // 70: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
+	41, // 71: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
+	3,  // 72: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
+	4,  // 73: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	6,  // 74: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	8,  // 75: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	10, // 76: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	12, // 77: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	14, // 78: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	16, // 79: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	24, // 80: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	18, // 81: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	22, // 82: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	20, // 83: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
+	26, // 84: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
+	28, // 85: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
+	5,  // 86: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	7,  // 87: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	9,  // 88: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	11, // 89: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	13, // 90: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	15, // 91: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	17, // 92: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	25, // 93: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	19, // 94: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	23, // 95: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	21, // 96: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
+	27, // 97: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
+	29, // 98: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
+	86, // [86:99] is the sub-list for method output_type
+	73, // [73:86] is the sub-list for method input_type
+	73, // [73:73] is the sub-list for extension type_name
+	73, // [73:73] is the sub-list for extension extendee
+	0,  // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -3624,6 +3705,8 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineRequest_Operation_Delete)(nil),
 		(*PipelineRequest_Operation_Increment)(nil),
 		(*PipelineRequest_Operation_UpdateSet)(nil),
+		(*PipelineRequest_Operation_TransactWrite)(nil),
+		(*PipelineRequest_Operation_TransactGet)(nil),
 	}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
@@ -3632,6 +3715,8 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineResponse_Outcome_Error)(nil),
 		(*PipelineResponse_Outcome_Increment)(nil),
 		(*PipelineResponse_Outcome_UpdateSet)(nil),
+		(*PipelineResponse_Outcome_TransactWrite)(nil),
+		(*PipelineResponse_Outcome_TransactGet)(nil),
 	}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35].OneofWrappers = []any{
 		(*TransactWriteRequest_Action_IfVersion)(nil),

@@ -472,7 +472,7 @@ class ChangesResponse(_message.Message):
 class PipelineRequest(_message.Message):
     __slots__ = ("operations",)
     class Operation(_message.Message):
-        __slots__ = ("id", "timeout", "get", "put", "delete", "increment", "update_set")
+        __slots__ = ("id", "timeout", "get", "put", "delete", "increment", "update_set", "transact_write", "transact_get")
         ID_FIELD_NUMBER: _ClassVar[int]
         TIMEOUT_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
@@ -480,6 +480,8 @@ class PipelineRequest(_message.Message):
         DELETE_FIELD_NUMBER: _ClassVar[int]
         INCREMENT_FIELD_NUMBER: _ClassVar[int]
         UPDATE_SET_FIELD_NUMBER: _ClassVar[int]
+        TRANSACT_WRITE_FIELD_NUMBER: _ClassVar[int]
+        TRANSACT_GET_FIELD_NUMBER: _ClassVar[int]
         id: int
         timeout: Duration
         get: GetRequest
@@ -487,7 +489,9 @@ class PipelineRequest(_message.Message):
         delete: DeleteRequest
         increment: IncrementRequest
         update_set: UpdateSetRequest
-        def __init__(self, id: _Optional[int] = ..., timeout: _Optional[_Union[Duration, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., increment: _Optional[_Union[IncrementRequest, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetRequest, _Mapping]] = ...) -> None: ...
+        transact_write: TransactWriteRequest
+        transact_get: TransactGetRequest
+        def __init__(self, id: _Optional[int] = ..., timeout: _Optional[_Union[Duration, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., increment: _Optional[_Union[IncrementRequest, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetRequest, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteRequest, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetRequest, _Mapping]] = ...) -> None: ...
     OPERATIONS_FIELD_NUMBER: _ClassVar[int]
     operations: _containers.RepeatedCompositeFieldContainer[PipelineRequest.Operation]
     def __init__(self, operations: _Optional[_Iterable[_Union[PipelineRequest.Operation, _Mapping]]] = ...) -> None: ...
@@ -495,7 +499,7 @@ class PipelineRequest(_message.Message):
 class PipelineResponse(_message.Message):
     __slots__ = ("greeting", "outcomes", "load", "epoch", "share", "pong", "time_millis", "lead_millis", "backlog")
     class Greeting(_message.Message):
-        __slots__ = ("node", "boot", "cluster_id", "epoch", "loops", "loop", "pings")
+        __slots__ = ("node", "boot", "cluster_id", "epoch", "loops", "loop", "pings", "transactions")
         NODE_FIELD_NUMBER: _ClassVar[int]
         BOOT_FIELD_NUMBER: _ClassVar[int]
         CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
@@ -503,6 +507,7 @@ class PipelineResponse(_message.Message):
         LOOPS_FIELD_NUMBER: _ClassVar[int]
         LOOP_FIELD_NUMBER: _ClassVar[int]
         PINGS_FIELD_NUMBER: _ClassVar[int]
+        TRANSACTIONS_FIELD_NUMBER: _ClassVar[int]
         node: str
         boot: int
         cluster_id: str
@@ -510,9 +515,10 @@ class PipelineResponse(_message.Message):
         loops: int
         loop: int
         pings: bool
-        def __init__(self, node: _Optional[str] = ..., boot: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., loops: _Optional[int] = ..., loop: _Optional[int] = ..., pings: _Optional[bool] = ...) -> None: ...
+        transactions: bool
+        def __init__(self, node: _Optional[str] = ..., boot: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., loops: _Optional[int] = ..., loop: _Optional[int] = ..., pings: _Optional[bool] = ..., transactions: _Optional[bool] = ...) -> None: ...
     class Outcome(_message.Message):
-        __slots__ = ("id", "get", "put", "delete", "error", "increment", "update_set")
+        __slots__ = ("id", "get", "put", "delete", "error", "increment", "update_set", "transact_write", "transact_get")
         ID_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
         PUT_FIELD_NUMBER: _ClassVar[int]
@@ -520,6 +526,8 @@ class PipelineResponse(_message.Message):
         ERROR_FIELD_NUMBER: _ClassVar[int]
         INCREMENT_FIELD_NUMBER: _ClassVar[int]
         UPDATE_SET_FIELD_NUMBER: _ClassVar[int]
+        TRANSACT_WRITE_FIELD_NUMBER: _ClassVar[int]
+        TRANSACT_GET_FIELD_NUMBER: _ClassVar[int]
         id: int
         get: GetResponse
         put: PutResponse
@@ -527,7 +535,9 @@ class PipelineResponse(_message.Message):
         error: Status
         increment: IncrementResponse
         update_set: UpdateSetResponse
-        def __init__(self, id: _Optional[int] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ...) -> None: ...
+        transact_write: TransactWriteResponse
+        transact_get: TransactGetResponse
+        def __init__(self, id: _Optional[int] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteResponse, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetResponse, _Mapping]] = ...) -> None: ...
     GREETING_FIELD_NUMBER: _ClassVar[int]
     OUTCOMES_FIELD_NUMBER: _ClassVar[int]
     LOAD_FIELD_NUMBER: _ClassVar[int]

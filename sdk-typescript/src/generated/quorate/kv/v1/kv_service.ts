@@ -189,6 +189,8 @@ export interface PipelineRequest_Operation {
   delete?: DeleteRequest | undefined;
   increment?: IncrementRequest | undefined;
   updateSet?: UpdateSetRequest | undefined;
+  transactWrite?: TransactWriteRequest | undefined;
+  transactGet?: TransactGetRequest | undefined;
 }
 
 export interface PipelineResponse {
@@ -211,6 +213,7 @@ export interface PipelineResponse_Greeting {
   loops: number;
   loop: number;
   pings: boolean;
+  transactions: boolean;
 }
 
 export interface PipelineResponse_Outcome {
@@ -221,6 +224,8 @@ export interface PipelineResponse_Outcome {
   error?: Status | undefined;
   increment?: IncrementResponse | undefined;
   updateSet?: UpdateSetResponse | undefined;
+  transactWrite?: TransactWriteResponse | undefined;
+  transactGet?: TransactGetResponse | undefined;
 }
 
 export interface TransactWriteRequest {
@@ -2297,6 +2302,8 @@ function createBasePipelineRequest_Operation(): PipelineRequest_Operation {
     delete: undefined,
     increment: undefined,
     updateSet: undefined,
+    transactWrite: undefined,
+    transactGet: undefined,
   };
 }
 
@@ -2325,6 +2332,12 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
     }
     if (message.updateSet !== undefined) {
       UpdateSetRequest.encode(message.updateSet, writer.uint32(58).fork()).join();
+    }
+    if (message.transactWrite !== undefined) {
+      TransactWriteRequest.encode(message.transactWrite, writer.uint32(66).fork()).join();
+    }
+    if (message.transactGet !== undefined) {
+      TransactGetRequest.encode(message.transactGet, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -2396,6 +2409,22 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
             }
 
             message.updateSet = UpdateSetRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.transactWrite = TransactWriteRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.transactGet = TransactGetRequest.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -2565,7 +2594,7 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
 };
 
 function createBasePipelineResponse_Greeting(): PipelineResponse_Greeting {
-  return { node: "", boot: 0n, clusterId: "", epoch: 0n, loops: 0, loop: 0, pings: false };
+  return { node: "", boot: 0n, clusterId: "", epoch: 0n, loops: 0, loop: 0, pings: false, transactions: false };
 }
 
 export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = {
@@ -2596,6 +2625,9 @@ export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = 
     }
     if (message.pings !== false) {
       writer.uint32(56).bool(message.pings);
+    }
+    if (message.transactions !== false) {
+      writer.uint32(64).bool(message.transactions);
     }
     return writer;
   },
@@ -2669,6 +2701,14 @@ export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = 
             message.pings = reader.bool();
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.transactions = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2691,6 +2731,8 @@ function createBasePipelineResponse_Outcome(): PipelineResponse_Outcome {
     error: undefined,
     increment: undefined,
     updateSet: undefined,
+    transactWrite: undefined,
+    transactGet: undefined,
   };
 }
 
@@ -2719,6 +2761,12 @@ export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
     }
     if (message.updateSet !== undefined) {
       UpdateSetResponse.encode(message.updateSet, writer.uint32(58).fork()).join();
+    }
+    if (message.transactWrite !== undefined) {
+      TransactWriteResponse.encode(message.transactWrite, writer.uint32(66).fork()).join();
+    }
+    if (message.transactGet !== undefined) {
+      TransactGetResponse.encode(message.transactGet, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -2790,6 +2838,22 @@ export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
             }
 
             message.updateSet = UpdateSetResponse.decode(reader, reader.uint32());
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.transactWrite = TransactWriteResponse.decode(reader, reader.uint32());
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.transactGet = TransactGetResponse.decode(reader, reader.uint32());
             continue;
           }
         }
