@@ -30,7 +30,7 @@ func (b *batch) take(a *attempt) {
 	b.bytes += a.size
 }
 
-// add appends a read or a write.
+// add appends a read, a write or a transaction.
 func (b *batch) add(id uint64, request proto.Message, timeout time.Duration) {
 	if b.count == len(b.operations) {
 		b.operations = append(b.operations, &kvpb.PipelineRequest_Operation{Timeout: &durationpb.Duration{}})
@@ -49,6 +49,10 @@ func (b *batch) add(id uint64, request proto.Message, timeout time.Duration) {
 		operation.Op = &kvpb.PipelineRequest_Operation_Increment{Increment: request}
 	case *kvpb.UpdateSetRequest:
 		operation.Op = &kvpb.PipelineRequest_Operation_UpdateSet{UpdateSet: request}
+	case *kvpb.TransactWriteRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_TransactWrite{TransactWrite: request}
+	case *kvpb.TransactGetRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_TransactGet{TransactGet: request}
 	}
 	b.count++
 }

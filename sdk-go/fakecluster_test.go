@@ -54,15 +54,17 @@ type member struct {
 	server   *grpc.Server
 
 	behaviour
-	pings, dials int
-	routing      []string
-	streams      []func(*kvpb.PipelineResponse)
+	pings, dials, unaryTransactions int
+	routing                         []string
+	streams                         []func(*kvpb.PipelineResponse)
 }
 
 type behaviour struct {
 	dead bool
 	// foreign makes it greet as a node of another cluster.
 	foreign bool
+	// unaryOnly makes it greet without an offer of transactions.
+	unaryOnly bool
 	// contests reports each put as one that has met a rival.
 	contests bool
 	// The node does nothing before frozenUntil.
@@ -383,7 +385,11 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 	case topologyMethod:
 		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: m.cluster.topology()})
 	case transactWriteMethod:
-		return m.commit(stream)
+		request := &kvpb.TransactWriteRequest{}
+		return m.transact(stream, request, &kvpb.PipelineRequest_Operation{Op: &kvpb.PipelineRequest_Operation_TransactWrite{TransactWrite: request}})
+	case transactGetMethod:
+		request := &kvpb.TransactGetRequest{}
+		return m.transact(stream, request, &kvpb.PipelineRequest_Operation{Op: &kvpb.PipelineRequest_Operation_TransactGet{TransactGet: request}})
 	}
 	// Virtual time would stand still while a goroutine waits for a mutex.
 	sending := make(chan struct{}, 1)
@@ -394,7 +400,7 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 		response.TimeMillis, response.LeadMillis = m.behaves().timeMillis, m.behaves().leadMillis
 		_ = stream.SendMsg(response)
 	}
-	greeting := &kvpb.PipelineResponse_Greeting{ClusterId: fakeClusterID, Boot: 1, Pings: true}
+	greeting := &kvpb.PipelineResponse_Greeting{ClusterId: fakeClusterID, Boot: 1, Pings: true, Transactions: !m.behaves().unaryOnly}
 	if m.behaves().foreign {
 		greeting.ClusterId = "another"
 	}
@@ -435,24 +441,28 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 	}
 }
 
-// commit answers a transaction.
-func (m *member) commit(stream grpc.ServerStream) error {
-	request := &kvpb.TransactWriteRequest{}
+// transact answers a unary call as it would answer the operation, which holds the request.
+func (m *member) transact(stream grpc.ServerStream, request proto.Message, operation *kvpb.PipelineRequest_Operation) error {
 	if err := stream.RecvMsg(request); err != nil {
 		return err
 	}
 	m.cluster.mu.Lock()
-	m.cluster.arrivals = append(m.cluster.arrivals, arrival{m.number, request})
+	m.unaryTransactions++
 	m.cluster.mu.Unlock()
 	b := m.behaves()
+	answer := m.perform(b, operation)
 	m.wait(stream.Context(), b.distance+b.work)
-	if b.refuses != nil {
-		return refusal(b.refuses(request))
+	switch {
+	case answer.GetError() != nil:
+		return status.ErrorProto(answer.GetError())
+	case answer.GetTransactGet() != nil:
+		return stream.SendMsg(answer.GetTransactGet())
 	}
-	return stream.SendMsg(&kvpb.TransactWriteResponse{Results: []*kvpb.TransactWriteResponse_Result{{}}})
+	return stream.SendMsg(answer.GetTransactWrite())
 }
 
 // perform gives a put its own value as the context, and finds every key absent unless the node has a value.
+// An atomic read finds each key as its own value.
 func (m *member) perform(b behaviour, operation *kvpb.PipelineRequest_Operation) *kvpb.PipelineResponse_Outcome {
 	answer := &kvpb.PipelineResponse_Outcome{Id: operation.GetId()}
 	var request proto.Message
@@ -481,6 +491,17 @@ func (m *member) perform(b behaviour, operation *kvpb.PipelineRequest_Operation)
 	case *kvpb.PipelineRequest_Operation_UpdateSet:
 		request = op.UpdateSet
 		answer.Outcome = &kvpb.PipelineResponse_Outcome_UpdateSet{UpdateSet: &kvpb.UpdateSetResponse{}}
+	case *kvpb.PipelineRequest_Operation_TransactWrite:
+		request = op.TransactWrite
+		results := slices.Repeat([]*kvpb.TransactWriteResponse_Result{{Existed: true}}, keyCount(request))
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_TransactWrite{TransactWrite: &kvpb.TransactWriteResponse{Results: results}}
+	case *kvpb.PipelineRequest_Operation_TransactGet:
+		request = op.TransactGet
+		response := &kvpb.TransactGetResponse{}
+		for _, item := range op.TransactGet.GetItems() {
+			response.Responses = append(response.Responses, &kvpb.GetResponse{Siblings: []*kvpb.Sibling{{Value: item.GetKey(), Version: 1}}})
+		}
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_TransactGet{TransactGet: response}
 	}
 	m.cluster.mu.Lock()
 	defer m.cluster.mu.Unlock()

@@ -27,6 +27,12 @@ const (
 	transactGetMethod   = "/quorate.kv.v1.KvService/TransactGet"
 )
 
+// A larger transaction is a unary call. It would gain nothing from the stream, and delay the other operations there.
+const (
+	maxStreamedTransactionKeys  = 16
+	maxStreamedTransactionBytes = 64 << 10
+)
+
 // streamTimeouts limit the silence of a stream. Keepalive pings cannot do that behind a proxy, which
 // answers them even while the stream's node is frozen.
 type streamTimeouts struct {
@@ -57,6 +63,8 @@ type pipeline struct {
 	pulse     *pulse
 	boot      bootID
 	clusterID string
+	// takesTransactions is true if the greeting has offered them.
+	takesTransactions bool
 
 	// Only the sending goroutine uses these fields.
 	lastID     uint64
@@ -129,6 +137,8 @@ func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Durat
 		unanswered: map[uint64]*attempt{},
 		invoked:    map[uint64]*attempt{},
 		ended:      make(chan struct{}),
+
+		takesTransactions: first.GetGreeting().GetTransactions(),
 	}
 	p.watchdog = time.AfterFunc(time.Hour, p.watch)
 	p.watchdog.Stop()
@@ -161,24 +171,20 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 		a.becomeOverdueAsRead(roundTrip)
 	case *kvpb.QueryRequest:
 		a.becomeOverdueAsRead(roundTrip)
-		p.invoke(p.lastID, a, queryMethod, &kvpb.QueryResponse{})
+		p.invoke(p.lastID, a, queryMethod, a.request, &kvpb.QueryResponse{})
 		return true
-	case *kvpb.TransactWriteRequest:
+	case *kvpb.TransactWriteRequest, *kvpb.TransactGetRequest:
 		a.becomeOverdueAsTransaction(roundTrip + time.Duration(transfer)*time.Millisecond)
-		p.invoke(p.lastID, a, transactWriteMethod, &kvpb.TransactWriteResponse{})
-		return true
-	case *kvpb.TransactGetRequest:
-		a.becomeOverdueAsTransaction(roundTrip + time.Duration(transfer)*time.Millisecond)
-		p.invoke(p.lastID, a, transactGetMethod, &kvpb.TransactGetResponse{})
+		p.addTransaction(a, timeout)
 		return true
 	case *kvpb.ChangesRequest:
-		p.invoke(p.lastID, a, changesMethod, &kvpb.ChangesResponse{})
+		p.invoke(p.lastID, a, changesMethod, a.request, &kvpb.ChangesResponse{})
 		return true
 	case *kvpb.ScanRequest:
-		p.invoke(p.lastID, a, scanMethod, &kvpb.ScanResponse{})
+		p.invoke(p.lastID, a, scanMethod, a.request, &kvpb.ScanResponse{})
 		return true
 	case *kvpb.GetTopologyRequest:
-		p.invoke(p.lastID, a, topologyMethod, &kvpb.GetTopologyResponse{})
+		p.invoke(p.lastID, a, topologyMethod, a.request, &kvpb.GetTopologyResponse{})
 		return true
 	}
 
@@ -197,12 +203,34 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 		a.reject(newError(ReasonInterrupted, "an earlier attempt has succeeded"))
 		return false
 	}
-	p.batch.add(p.lastID, request, timeout)
+	p.addOperation(p.lastID, a, request, timeout)
+	return true
+}
+
+// addTransaction gives a claimed transaction or atomic read an operation or a unary call.
+func (p *pipeline) addTransaction(a *attempt, timeout time.Duration) {
+	request := a.request
+	commit, writes := request.(*kvpb.TransactWriteRequest)
+	if writes {
+		request = withStartTime(commit, p.nodeMillis(), time.Since(a.began))
+	}
+	switch {
+	case p.takesTransactions && keyCount(request) <= maxStreamedTransactionKeys && a.size <= maxStreamedTransactionBytes:
+		p.addOperation(p.lastID, a, request, timeout)
+	case writes:
+		p.invoke(p.lastID, a, transactWriteMethod, request, &kvpb.TransactWriteResponse{})
+	default:
+		p.invoke(p.lastID, a, transactGetMethod, request, &kvpb.TransactGetResponse{})
+	}
+}
+
+// addOperation puts a request into the next message.
+func (p *pipeline) addOperation(id uint64, a *attempt, request proto.Message, timeout time.Duration) {
+	p.batch.add(id, request, timeout)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.expectAnswer()
-	p.unanswered[p.lastID] = a
-	return true
+	p.unanswered[id] = a
 }
 
 // checkIdentity returns an error if the node that has greeted is not the one that the attempt needs.
@@ -277,11 +305,7 @@ func (p *pipeline) ping() {
 }
 
 // invoke starts a unary call, and does not wait for it.
-func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.Message) {
-	request := a.request
-	if commit, ok := request.(*kvpb.TransactWriteRequest); ok {
-		request = withStartTime(commit, p.nodeMillis(), time.Since(a.began))
-	}
+func (p *pipeline) invoke(id uint64, a *attempt, method string, request, response proto.Message) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.expectAnswer()
@@ -363,6 +387,10 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 			a.finish(p.boot, result.Increment, nil)
 		case *kvpb.PipelineResponse_Outcome_UpdateSet:
 			a.finish(p.boot, result.UpdateSet, nil)
+		case *kvpb.PipelineResponse_Outcome_TransactWrite:
+			a.finish(p.boot, result.TransactWrite, nil)
+		case *kvpb.PipelineResponse_Outcome_TransactGet:
+			a.finish(p.boot, result.TransactGet, nil)
 		default:
 			a.finish(p.boot, nil, statusError(p.node.address, answer.GetError(), ReasonUnknown))
 		}

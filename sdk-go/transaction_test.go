@@ -1,6 +1,7 @@
 package quorate
 
 import (
+	"context"
 	"errors"
 	"strconv"
 	"strings"
@@ -38,17 +39,28 @@ func TestAnEmptyRequestIDIsRefused(t *testing.T) {
 	}
 }
 
+// inBothWays runs a test in a warm cluster whose greetings offer transactions, and in one whose greetings do not.
+func inBothWays(t *testing.T, test func(*testing.T, *fakeCluster)) {
+	for _, way := range []string{"stream", "unary"} {
+		t.Run(way, func(t *testing.T) {
+			inCluster(t, func(t *testing.T, f *fakeCluster) {
+				for _, m := range f.nodes {
+					m.set(func(b *behaviour) { b.unaryOnly, b.timeMillis = way == "unary", 1_800_000_000_000 })
+				}
+				f.warmUp()
+				test(t, f)
+			})
+		})
+	}
+}
+
 func (f *fakeCluster) commit(value string) error {
 	_, err := f.client.Transaction(f.client.Bucket(typeLinearizable).Item("17").Put(value)).Commit(f.t.Context())
 	return err
 }
 
 func TestALostAnswerToATransactionIsRepeatedElsewhereWithTheSameIDAndStart(t *testing.T) {
-	inCluster(t, func(t *testing.T, f *fakeCluster) {
-		for _, m := range f.nodes {
-			m.set(func(b *behaviour) { b.timeMillis = 1_800_000_000_000 })
-		}
-		f.warmUp()
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].refuse(ReasonDeadline)
 		noError(t, f.commit("Ann"))
 		arrivals := f.received()
@@ -64,7 +76,7 @@ func TestALostAnswerToATransactionIsRepeatedElsewhereWithTheSameIDAndStart(t *te
 }
 
 func TestWithoutAFinalAnswerTheOutcomeOfATransactionIsUnknown(t *testing.T) {
-	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].refuse(ReasonDeadline)
 		f.nodes[1].refuse(ReasonStorageFull)
 		expectUnknown(t, f.commit("Ann"), ReasonDeadline)
@@ -72,7 +84,7 @@ func TestWithoutAFinalAnswerTheOutcomeOfATransactionIsUnknown(t *testing.T) {
 }
 
 func TestAFailedConditionOfATransactionIsFinalAfterAnUnknownOutcome(t *testing.T) {
-	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].refuse(ReasonDeadline)
 		f.nodes[1].refuse(ReasonPreconditionFailed)
 		expectRefusal(t, f.commit("Ann"), ReasonPreconditionFailed)
@@ -80,7 +92,7 @@ func TestAFailedConditionOfATransactionIsFinalAfterAnUnknownOutcome(t *testing.T
 }
 
 func TestAFailedConditionOfAHedgeDoesNotWaitForAFrozenNode(t *testing.T) {
-	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].freeze(time.Minute)
 		f.nodes[1].refuse(ReasonPreconditionFailed)
 		began := time.Now()
@@ -90,7 +102,7 @@ func TestAFailedConditionOfAHedgeDoesNotWaitForAFrozenNode(t *testing.T) {
 }
 
 func TestABacklogOfTransactionsWaitsInTheClient(t *testing.T) {
-	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].isBusy(410 * ms)
 		began := time.Now()
 		var commits sync.WaitGroup
@@ -114,7 +126,7 @@ func (f *fakeCluster) deleteAtomically(keys int) error {
 }
 
 func TestATransactionWeighsAsMuchAsItsKeys(t *testing.T) {
-	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].isBusy(410 * ms)
 		var commits sync.WaitGroup
 		for range 10 {
@@ -128,7 +140,7 @@ func TestATransactionWeighsAsMuchAsItsKeys(t *testing.T) {
 }
 
 func TestATransactionIsOverdueLaterForEachKey(t *testing.T) {
-	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].takes(1200 * ms)
 		noError(t, f.deleteAtomically(72))
 		f.expectSeen("0")
@@ -143,11 +155,82 @@ func TestAnAtomicReadCountsItsKeysAndAGetOne(t *testing.T) {
 }
 
 func TestALargeTransactionIsOverdueOnlyAfterItsTransfer(t *testing.T) {
-	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].takes(1200 * ms)
 		noError(t, f.commit(strings.Repeat("v", 1_000_000)))
 		f.expectSeen("0")
 		noError(t, f.commit("Ann"))
 		f.expectSeen("0", "1")
+	})
+}
+
+// expectWay checks how the one transaction since the last time has reached the node.
+func (m *member) expectWay(t *testing.T, small bool) {
+	t.Helper()
+	want := 1
+	if small && !m.behaves().unaryOnly {
+		want = 0
+	}
+	expectEqual(t, m.take(&m.unaryTransactions), want)
+}
+
+func TestATransactionTakesTheStreamIfItIsOfferedAndSmall(t *testing.T) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
+		names := f.client.Bucket(typeLinearizable)
+		results, err := f.client.Transaction(names.Item("17").Delete(), names.Item("18").Delete()).Commit(t.Context())
+		noError(t, err)
+		expectEqual(t, results, []ActionResult{{Existed: true}, {Existed: true}})
+		f.nodes[0].expectWay(t, true)
+		for keys, small := range map[int]bool{16: true, 17: false} {
+			noError(t, f.deleteAtomically(keys))
+			f.nodes[0].expectWay(t, small)
+		}
+		for size, small := range map[int]bool{65_000: true, 65_536: false} {
+			noError(t, f.commit(strings.Repeat("v", size)))
+			f.nodes[0].expectWay(t, small)
+		}
+	})
+}
+
+func TestAnAtomicReadTakesTheStreamIfItIsOfferedAndSmall(t *testing.T) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
+		for keys, small := range map[int]bool{16: true, 17: false} {
+			found := make([]Versioned[string], keys)
+			var reads []ItemRead
+			for key := range keys {
+				reads = append(reads, f.client.Bucket(typeLinearizable).Item(strconv.Itoa(key)).Into(&found[key]))
+			}
+			noError(t, f.client.TransactGet(t.Context(), reads...))
+			for key, each := range found {
+				value, err := each.Value()
+				noError(t, err)
+				expectEqual(t, value, strconv.Itoa(key))
+			}
+			f.nodes[0].expectWay(t, small)
+		}
+	})
+}
+
+func TestEachAttemptOfATransactionFollowsTheGreetingOfItsNode(t *testing.T) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[1].set(func(b *behaviour) { b.unaryOnly = true })
+		f.warmUp()
+		f.nodes[0].refuse(ReasonDeadline)
+		noError(t, f.commit("Ann"))
+		f.expectSeen("0", "1")
+		f.nodes[0].expectWay(t, true)
+		f.nodes[1].expectWay(t, true)
+	})
+}
+
+func TestACancelledTransactionHasAnUnknownOutcomeAtOnce(t *testing.T) {
+	inBothWays(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(400 * ms)
+		ctx, cancel := context.WithCancel(t.Context())
+		time.AfterFunc(100*ms, cancel)
+		began := time.Now()
+		_, err := f.client.Transaction(f.client.Bucket(typeLinearizable).Item("17").Delete()).Commit(ctx)
+		expectEqual(t, time.Since(began), 100*ms)
+		expectEqual(t, errors.Is(err, context.Canceled) && outcomeUnknown(err), true)
 	})
 }

@@ -43,6 +43,13 @@ class ArgumentsTest(unittest.TestCase):
 
 
 class AttemptsTest(VirtualTestCase):
+    offered = True
+
+    def setUp(self) -> None:
+        super().setUp()
+        for node in self.nodes:
+            node.offers_transactions = self.offered
+
     def commit(self, value: str = "Ann") -> Awaitable[object]:
         return self.client.transaction().put(self.names, "17", value).commit()
 
@@ -114,3 +121,45 @@ class AttemptsTest(VirtualTestCase):
         self.assertEqual(self.counts(), [1, 0, 0])
         await self.commit()
         self.assertEqual(self.counts(), [2, 1, 0])
+
+    def unary_calls(self) -> int:
+        return sum(node.unary_transactions for node in self.nodes)
+
+    async def test_a_transaction_takes_the_stream_if_it_is_offered_and_small(self) -> None:
+        results = await self.client.transaction().delete(self.names, "17").delete(self.names, "18").commit()
+        self.assertEqual([result.existed for result in results], [True, True])
+        await self.delete_atomically(16)
+        await self.commit("v" * 65_000)
+        self.assertEqual(self.unary_calls(), 0 if self.offered else 3)
+        await self.delete_atomically(17)
+        await self.commit("v" * 65_536)
+        self.assertEqual(self.unary_calls(), 2 if self.offered else 5)
+
+    async def test_an_atomic_read_takes_the_stream_if_it_is_offered_and_small(self) -> None:
+        for count, unary_calls in (16, 0), (17, 1):
+            keys = [str(key) for key in range(count)]
+            found = await self.client.transact_get([(self.names, key) for key in keys])
+            self.assertEqual([each.value for each in found], keys)
+            self.assertEqual(self.unary_calls(), unary_calls if self.offered else unary_calls + 1)
+
+    async def test_each_attempt_follows_the_greeting_of_its_node(self) -> None:
+        self.b.offers_transactions = not self.offered
+        await self.connected()
+        self.a.refuse = lambda _: "DEADLINE"
+        await self.commit()
+        self.assertEqual([self.a.unary_transactions, self.b.unary_transactions], [0, 1] if self.offered else [1, 0])
+        self.assertEqual(self.a.requests[0].request_id, self.b.requests[0].request_id)
+
+    async def test_a_transaction_outlasts_the_loss_of_its_connection(self) -> None:
+        await self.connected()
+        self.a.work_seconds = 0.2
+        self.later(0.1, self.a.connections[-1].close)
+        await self.commit()
+        first, second = self.a.requests + self.b.requests
+        self.assertEqual(first.request_id, second.request_id)
+
+
+class UnaryAttemptsTest(AttemptsTest):
+    """The same rules hold at nodes whose greetings offer no transactions."""
+
+    offered = False

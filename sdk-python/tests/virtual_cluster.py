@@ -12,6 +12,7 @@ from typing import Any, Literal
 from unittest import mock
 
 from fake_node import HASH_SEED, refusal
+from google.protobuf.message import Message
 
 import quorate
 from quorate import _messages as pb
@@ -25,6 +26,10 @@ TYPES = {
     "names": pb.BUCKET_TYPE_LINEARIZABLE,
     "views": pb.BUCKET_TYPE_COUNTER,
     "carts": pb.BUCKET_TYPE_SET,
+}
+TRANSACTIONS: dict[str, tuple[str, type[Message]]] = {
+    "TransactWrite": ("transact_write", pb.TransactWriteRequest),
+    "TransactGet": ("transact_get", pb.TransactGetRequest),
 }
 
 
@@ -48,6 +53,8 @@ class VirtualNode:
         self.name = name
         self.boot = 1
         self.reachable = True
+        self.offers_transactions = True  # Its greetings say this.
+        self.unary_transactions = 0
         self.share: int | None = None
         self.time_millis = self.lead_millis = 0
         self.hop_seconds = HOP_SECONDS
@@ -103,6 +110,10 @@ class VirtualNode:
             return {"put": {"context": b"after " + request.value[:20_000], "version": int(request.bucket == "names"), "report": report}}
         if kind == "delete":
             return {"delete": {"context": b"deleted"}}
+        if kind == "transact_write":
+            return {kind: {"results": [{"existed": True} for _ in request.actions]}}
+        if kind == "transact_get":
+            return {kind: {"responses": [{"siblings": [{"value": item.key, "version": 1}]} for item in request.items]}}
         return {kind: {"report": {"required": 2}}}
 
 
@@ -120,7 +131,8 @@ class VirtualConnection:
     def open(self, _: str, __: Metadata, on_message: Callable[[bytes], None]) -> Stream:
         self._stream = Stream(1, on_message, self._loop.create_future())
         node = self._node
-        self._at_node(0, lambda: self.respond(greeting={"boot": node.boot, "cluster_id": "virtual", "pings": True}))
+        greeting = {"cluster_id": "virtual", "pings": True, "transactions": node.offers_transactions}
+        self._at_node(0, lambda: self.respond(greeting={"boot": node.boot, **greeting}))
         return self._stream
 
     def send(self, _: Stream, message: bytes) -> None:
@@ -134,24 +146,27 @@ class VirtualConnection:
             kind = operation.WhichOneof("op")
             request = getattr(operation, kind)
             self._node.requests.append(request)
-            work_seconds = self._node.work_seconds_of.get(request.key, self._node.work_seconds)
+            work_seconds = self._node.work_seconds_of.get(getattr(request, "key", b""), self._node.work_seconds)
             self._at_node(transfer_seconds + work_seconds, functools.partial(self._answer, operation.id, kind, request))
 
     async def unary(self, method: str, _: Metadata, request: bytes, timeout_seconds: float) -> bytes:
         answered = asyncio.Event()
-        commit = pb.TransactWriteRequest.FromString(request) if method.endswith("TransactWrite") else None
-        if commit:
-            self._node.requests.append(commit)
+        kind, request_type = TRANSACTIONS.get(method.rpartition("/")[2], ("", None))
+        transaction = request_type.FromString(request) if request_type else None
+        if transaction:
+            self._node.requests.append(transaction)
+            self._node.unary_transactions += 1
         if not self._is_lost():
-            self._at_node(self._node.hop_seconds + (self._node.work_seconds if commit else 0), answered.set)
+            self._at_node(self._node.hop_seconds + (self._node.work_seconds if transaction else 0), answered.set)
         self._stream.ended.add_done_callback(lambda _: answered.set())
         await asyncio.wait_for(answered.wait(), timeout_seconds)
         if not self.accepts_calls:
             raise RpcError("closed")
-        if commit:
-            if reason := self._node.refuse(commit):
-                raise RpcError("refused by the test", refusal(reason).SerializeToString())
-            return pb.TransactWriteResponse(results=[{} for _ in commit.actions]).SerializeToString()
+        if transaction:
+            outcome = pb.PipelineResponse(outcomes=[self._node.outcome(kind, transaction)]).outcomes[0]
+            if outcome.HasField("error"):
+                raise RpcError("refused by the test", outcome.error.SerializeToString())
+            return bytes(getattr(outcome, kind).SerializeToString())
         if refusals := self._node.ring_refusals if "Topology" in method else self._node.page_refusals:
             raise RpcError("refused by the test", refusal(refusals.pop(0)).SerializeToString())
         if "Topology" in method:

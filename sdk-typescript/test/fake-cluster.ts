@@ -159,10 +159,15 @@ export function isSettled(node: Node, owner: Owner): boolean {
 /** Starts the cluster, and a client that has a settled stream to the first owner, or to none but the last. */
 export async function cluster(
   context: TestContext,
-  { connected = true, ...settings }: Settings & { connected?: boolean } = {},
+  {
+    connected = true,
+    offersTransactions = true,
+    ...settings
+  }: Settings & { connected?: boolean; offersTransactions?: boolean } = {},
 ) {
   const { tick, running } = manualTicks(context);
   const { owners, addresses } = await startOwners(context);
+  for (const owner of owners) owner.offersTransactions = offersTransactions;
   const { session, bucket } = openSession(context, addresses[connected ? 0 : 2]!, settings);
   await session.fetchRing(session.deadlineAfter(), undefined);
   const { nodes } = session.ring;

@@ -50,11 +50,18 @@ export interface Operation {
   delete?: Write;
   increment?: { amount: number };
   updateSet?: { add?: Buffer[]; remove?: Buffer[]; options: Write['options'] };
+  transactWrite?: Commit;
+  transactGet?: AtomicRead;
 }
 
 export interface Commit {
   requestId: Buffer;
   startTime?: Time;
+  actions: object[];
+}
+
+interface AtomicRead {
+  items: { key: Buffer }[];
 }
 
 type Stream = grpc.ServerDuplexStream<{ operations?: Operation[] }, object>;
@@ -75,7 +82,10 @@ export class FakeNode extends EventEmitter {
   /** Queries get these pages in turn, and then the status of an unknown method. */
   pages: { entries?: { key: Buffer; context?: Buffer; partial?: boolean }[]; resumeAfter?: Buffer }[] = [];
   readonly queries: { after?: Buffer; limit: number }[] = [];
+  /** Each greeting says this. */
+  offersTransactions = true;
   readonly commits: Commit[] = [];
+  unaryTransactions = 0;
   /** Every transaction fails for this reason. */
   refusesCommits: string | undefined;
   /** A stream with this authorization header fails before its greeting. */
@@ -127,9 +137,15 @@ export class FakeNode extends EventEmitter {
         answer(page ? null : { code: grpc.status.UNIMPLEMENTED }, page);
       },
       transactWrite: ({ request }: { request: Commit }, answer: grpc.sendUnaryData<object>) => {
-        const failure = this.commit(request);
-        const send = () => answer(failure, { results: [{}] });
+        this.unaryTransactions++;
+        const failure = this.refusesCommits ? unaryRefusal(this.refusesCommits) : null;
+        const response = this.commit(request);
+        const send = () => answer(failure, response);
         void this.gate.then(() => (this.withheld ? this.withheld.push(send) : send()));
+      },
+      transactGet: ({ request }: { request: AtomicRead }, answer: grpc.sendUnaryData<object>) => {
+        this.unaryTransactions++;
+        answer(null, keysAsValues(request));
       },
       changes: (_: unknown, answer: grpc.sendUnaryData<object>) =>
         answer(null, { cursor: Buffer.from('feed'), complete: true }),
@@ -182,7 +198,13 @@ export class FakeNode extends EventEmitter {
       return;
     }
     this.open.add(stream);
-    const greeting = { clusterId: 'fake', epoch: 1, boot: '18446744073709551615', pings: true };
+    const greeting = {
+      clusterId: 'fake',
+      epoch: 1,
+      boot: '18446744073709551615',
+      pings: true,
+      transactions: this.offersTransactions,
+    };
     this.send(stream, { greeting });
     stream.on('cancelled', () => {
       this.open.delete(stream);
@@ -200,24 +222,36 @@ export class FakeNode extends EventEmitter {
     });
   }
 
-  private commit(request: Commit): Partial<grpc.StatusObject> | null {
+  private commit(request: Commit): object {
     this.commits.push(request);
-    if (!this.refusesCommits) return null;
-    const value = serialize(ErrorInfo, { reason: this.refusesCommits, domain: '', metadata: {} });
-    const details = [{ typeUrl: 'type.googleapis.com/google.rpc.ErrorInfo', value }];
-    const metadata = new grpc.Metadata();
-    metadata.set('grpc-status-details-bin', serialize(Status, { code: grpc.status.UNKNOWN, message: '', details }));
-    return { code: grpc.status.UNKNOWN, metadata };
+    return { results: request.actions.map(() => ({ existed: true })) };
   }
 
   protected perform(operation: Operation, authorization: string): object {
     const { id, timeout } = operation;
+    if (operation.transactGet) return { id, transactGet: keysAsValues(operation.transactGet) };
+    if (operation.transactWrite) {
+      const transactWrite = this.commit(operation.transactWrite);
+      return this.refusesCommits ? refusal(id, this.refusesCommits) : { id, transactWrite };
+    }
     const write = operation.put ?? operation.delete;
     if (!write) return { id, get: { siblings: this.siblings, context: Buffer.from('read'), report: {} } };
     this.writes.push({ ...write, timeout, authorization });
     const report = (operation.put && this.reports.shift()) ?? { alone: true };
     return { id, [operation.put ? 'put' : 'delete']: { context: Buffer.from('written'), report } };
   }
+}
+
+function keysAsValues({ items }: AtomicRead): object {
+  return { responses: items.map(({ key }) => ({ siblings: [{ value: key, version: 1 }] })) };
+}
+
+function unaryRefusal(reason: string): Partial<grpc.StatusObject> {
+  const value = serialize(ErrorInfo, { reason, domain: '', metadata: {} });
+  const details = [{ typeUrl: 'type.googleapis.com/google.rpc.ErrorInfo', value }];
+  const metadata = new grpc.Metadata();
+  metadata.set('grpc-status-details-bin', serialize(Status, { code: grpc.status.UNKNOWN, message: '', details }));
+  return { code: grpc.status.UNKNOWN, metadata };
 }
 
 /** Returns the outcome of an operation that fails. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { type ActionOptions, Client } from '../src/index.js';
-import { Transaction } from '../src/transaction.js';
+import { transactGet, Transaction } from '../src/transaction.js';
 import { cluster, stoppedClock, until, watched } from './fake-cluster.js';
 
 void test('transactions: no condition gets lost', () => {
@@ -26,8 +26,14 @@ void test('transactions: an empty request id is refused', async () => {
   await assert.rejects(client.transaction().delete(client.bucket('users'), '17').commit({ requestId: '' }), TypeError);
 });
 
-async function committing(context: TestContext) {
-  const started = await cluster(context);
+/** Runs a test at nodes whose greetings offer transactions, and at nodes whose greetings do not. */
+function testBothWays(name: string, body: (context: TestContext, offered: boolean) => Promise<void>): void {
+  void test(name, (context) => body(context, true));
+  void test(`${name}, with unary calls`, (context) => body(context, false));
+}
+
+async function committing(context: TestContext, offersTransactions: boolean) {
+  const started = await cluster(context, { offersTransactions });
   const { a, b, c, session, bucket } = started;
   return {
     ...started,
@@ -41,8 +47,8 @@ async function committing(context: TestContext) {
   };
 }
 
-void test('a lost answer is repeated elsewhere with the same id and start', async (context) => {
-  const { a, b, bucket, commit } = await committing(context);
+testBothWays('a lost answer is repeated elsewhere with the same id and start', async (context, offered) => {
+  const { a, b, bucket, commit } = await committing(context, offered);
   a.times = b.times = { timeMillis: 1_800_000_000_000 };
   await bucket('names').get('17');
   a.refusesCommits = 'DEADLINE';
@@ -52,22 +58,22 @@ void test('a lost answer is repeated elsewhere with the same id and start', asyn
   for (const { startTime } of [first, second!]) assert.ok(Math.abs((startTime?.seconds ?? 0) - 1_800_000_000) < 600);
 });
 
-void test('without a final answer the outcome is unknown', async (context) => {
-  const { a, b, commit } = await committing(context);
+testBothWays('without a final answer the outcome is unknown', async (context, offered) => {
+  const { a, b, commit } = await committing(context, offered);
   a.refusesCommits = 'DEADLINE';
   b.refusesCommits = 'STORAGE_FULL';
   await assert.rejects(commit(), { reason: 'DEADLINE', outcomeUnknown: true });
 });
 
-void test('a failed condition is final after an unknown outcome', async (context) => {
-  const { a, b, c, commit } = await committing(context);
+testBothWays('a failed condition is final after an unknown outcome', async (context, offered) => {
+  const { a, b, c, commit } = await committing(context, offered);
   a.refusesCommits = b.refusesCommits = 'DEADLINE';
   c.refusesCommits = 'PRECONDITION_FAILED';
   await assert.rejects(commit(), { reason: 'PRECONDITION_FAILED', outcomeUnknown: false });
 });
 
-void test('a failed condition of a hedge does not wait for a frozen node', async (context) => {
-  const { a, b, commit, pass } = await committing(context);
+testBothWays('a failed condition of a hedge does not wait for a frozen node', async (context, offered) => {
+  const { a, b, commit, pass } = await committing(context, offered);
   a.freeze();
   b.refusesCommits = 'PRECONDITION_FAILED';
   const { call } = watched(commit());
@@ -75,9 +81,9 @@ void test('a failed condition of a hedge does not wait for a frozen node', async
   await assert.rejects(call, { reason: 'PRECONDITION_FAILED', outcomeUnknown: false });
 });
 
-void test('a backlog of transactions waits in the client', async (context) => {
+testBothWays('a backlog of transactions waits in the client', async (context, offered) => {
   stoppedClock(context);
-  const { a, first, commit, commits, pass } = await committing(context);
+  const { a, first, commit, commits, pass } = await committing(context, offered);
   a.backlog = true;
   const answer = a.hold();
   const calls = Promise.all(Array.from({ length: 100 }, () => commit()));
@@ -88,9 +94,9 @@ void test('a backlog of transactions waits in the client', async (context) => {
   await calls;
 });
 
-void test('a transaction weighs as much as its keys', async (context) => {
+testBothWays('a transaction weighs as much as its keys', async (context, offered) => {
   stoppedClock(context);
-  const { a, first, deleteAtomically, commits, pass } = await committing(context);
+  const { a, first, deleteAtomically, commits, pass } = await committing(context, offered);
   a.backlog = true;
   const answer = a.hold();
   const calls = Promise.all(Array.from({ length: 10 }, () => deleteAtomically(30)));
@@ -101,8 +107,8 @@ void test('a transaction weighs as much as its keys', async (context) => {
   await calls;
 });
 
-void test('a transaction is overdue later for each key', async (context) => {
-  const { a, session, deleteAtomically, pass } = await committing(context);
+testBothWays('a transaction is overdue later for each key', async (context, offered) => {
+  const { a, session, deleteAtomically, pass } = await committing(context, offered);
   a.hold();
   const call = deleteAtomically(100);
   await until(() => a.commits.length === 1);
@@ -113,8 +119,8 @@ void test('a transaction is overdue later for each key', async (context) => {
   await call;
 });
 
-void test('a large transaction is overdue only after its transfer', async (context) => {
-  const { a, session, commit, pass } = await committing(context);
+testBothWays('a large transaction is overdue only after its transfer', async (context, offered) => {
+  const { a, session, commit, pass } = await committing(context, offered);
   a.hold();
   const call = commit('v'.repeat(1_000_000));
   await until(() => a.commits.length === 1);
@@ -123,4 +129,53 @@ void test('a large transaction is overdue only after its transfer', async (conte
   await pass(300);
   assert.equal(session.counters.retries, 1);
   await call;
+});
+
+testBothWays('a transaction takes the stream if it is offered and small', async (context, offered) => {
+  const { a, commit, deleteAtomically } = await committing(context, offered);
+  assert.deepEqual(await deleteAtomically(16), Array(16).fill({ existed: true, version: 0n }));
+  await commit('v'.repeat(65_000));
+  assert.equal(a.unaryTransactions, offered ? 0 : 2);
+  await deleteAtomically(17);
+  await commit('v'.repeat(65_536));
+  assert.equal(a.unaryTransactions, offered ? 2 : 4);
+});
+
+testBothWays('an atomic read takes the stream if it is offered and small', async (context, offered) => {
+  const { a, session, bucket } = await committing(context, offered);
+  for (const [length, unaryCalls] of [
+    [16, 0],
+    [17, 1],
+  ] as const) {
+    const keys = Array.from({ length }, (_, key) => String(key));
+    const found = await transactGet(
+      session,
+      keys.map((key) => [bucket('names'), key] as const),
+      {},
+    );
+    assert.deepEqual(
+      found.map(({ value }) => value),
+      keys,
+    );
+    assert.equal(a.unaryTransactions, offered ? unaryCalls : unaryCalls + 1);
+  }
+});
+
+testBothWays('each attempt follows the greeting of its node', async (context, offered) => {
+  const { a, b, commit, commits } = await committing(context, offered);
+  b.offersTransactions = !offered;
+  a.refusesCommits = 'DEADLINE';
+  await commit();
+  assert.deepEqual(commits(), [1, 1, 0]);
+  assert.deepEqual([a.unaryTransactions, b.unaryTransactions], offered ? [0, 1] : [1, 0]);
+});
+
+testBothWays('an aborted transaction has an unknown outcome', async (context, offered) => {
+  const { a, session, bucket } = await committing(context, offered);
+  a.hold();
+  const controller = new AbortController();
+  const call = new Transaction(session).delete(bucket('names'), '17').commit({ signal: controller.signal });
+  await until(() => a.commits.length === 1);
+  controller.abort();
+  await assert.rejects(call, { outcomeUnknown: true });
 });

@@ -13,7 +13,7 @@ from ._pulse import Pulse
 from ._retry import NOTHING_WRITTEN
 from ._windows import Windows
 
-#: The first five are also the names of the fields in the messages of a pipeline.
+#: The first five and the last two are also the names of the fields in the messages of a pipeline.
 Operation = Literal[
     "get", "put", "delete", "increment", "update_set", "query", "scan", "changes", "topology", "transact_write", "transact_get"
 ]

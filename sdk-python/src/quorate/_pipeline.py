@@ -30,6 +30,9 @@ TRUST_SECONDS = 1.0
 STALL_SECONDS = grpc.PING_AFTER_SECONDS + grpc.PING_TIMEOUT_SECONDS
 MAX_BATCH_OPERATIONS = 1024
 MAX_BATCH_BYTES = 1 << 20
+# A larger transaction is a unary call. It would gain nothing from the stream, and delay the other operations there.
+MAX_STREAMED_TRANSACTION_KEYS = 16
+MAX_STREAMED_TRANSACTION_BYTES = 64 << 10
 
 _PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
 # Without this, a node that limps would send the client away with refusals, as it does with clients that do not know shares.
@@ -75,6 +78,7 @@ class Pipeline:
         self._events = events
         self._boot = 0
         self._cluster_id = ""
+        self._takes_transactions = False
         self._ids = itertools.count(1)
         self._unanswered: dict[int, Attempt] = {}  # The limit and flow control bound their number.
         self._limit = SendLimit()
@@ -238,7 +242,7 @@ class Pipeline:
                 attempt.overdue_at += attempt.keys * PATIENCE_SECONDS_PER_KEY
                 if attempt.operation == "transact_write":
                     attempt.request += _start_time(self._node_millis(now) - int(1000 * (now - attempt.began)))
-            if attempt.operation in _UNARY_METHODS:
+            if self._is_unary(attempt):
                 self._unary_calls += 1
                 self._tasks.spawn(self._call_unary(attempt))
             else:
@@ -246,6 +250,11 @@ class Pipeline:
                 self._unanswered[operation_id] = attempt
                 operations.append(encode_operation(operation_id, int(1000 * (attempt.deadline - now)), attempt.operation, attempt.request))
         return b"".join(operations)
+
+    def _is_unary(self, attempt: Attempt) -> bool:
+        if self._takes_transactions and attempt.operation in TRANSACTIONS:
+            return attempt.keys > MAX_STREAMED_TRANSACTION_KEYS or attempt.size > MAX_STREAMED_TRANSACTION_BYTES
+        return attempt.operation in _UNARY_METHODS
 
     def _heard(self) -> None:
         self._bytes_since_message = 0
@@ -322,6 +331,7 @@ class Pipeline:
         self._greeted = True
         self._boot = greeting.boot
         self._cluster_id = greeting.cluster_id
+        self._takes_transactions = greeting.transactions
         self.pulse.start_pings(self._send_ping, now - self._opened_at, now)
         self._events.on_greeting(self)
 

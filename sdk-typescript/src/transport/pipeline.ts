@@ -20,7 +20,16 @@ import {
 import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv/v1/topology_service.js';
 import type { Moment } from '../moment.js';
 import { FULL_SHARE } from '../order.js';
-import { aged, isTransaction, type KeyRequest, type Response, serialize, toDuration, within } from '../protocol.js';
+import {
+  aged,
+  isTransaction,
+  type KeyRequest,
+  type Response,
+  serialize,
+  toDuration,
+  type TransactionRequest,
+  within,
+} from '../protocol.js';
 import { PATIENCE_MILLIS, PATIENCE_MILLIS_PER_KEY } from '../retry.js';
 import type { Attempt } from './attempt.js';
 import type { Channel } from './channel.js';
@@ -43,6 +52,9 @@ const SLOWEST_PROOF_MILLIS = 3000;
 const PROXY_BYTES = 512;
 /** On a slow line, an answer of this size keeps the client's other connections waiting. */
 const MIN_DOWNLOAD_BYTES = 8 << 10;
+/** A larger transaction is a unary call. It would gain nothing from the stream, and delay the other operations there. */
+const MAX_STREAMED_TRANSACTION_KEYS = 16;
+const MAX_STREAMED_TRANSACTION_BYTES = 64 << 10;
 
 export interface PipelineOwner {
   readonly address: string;
@@ -55,8 +67,8 @@ export interface PipelineOwner {
 }
 
 /**
- * One Pipeline stream, with the attempts that wait for an answer on it. Pages and topology requests are unary calls
- * that share its channel and its token.
+ * One Pipeline stream, with the attempts that wait for an answer on it. Pages, topology requests and the transactions
+ * that it does not carry are unary calls that share its channel and its token.
  */
 export class Pipeline {
   /** The node's first message, which names its cluster and its boot. */
@@ -156,8 +168,13 @@ export class Pipeline {
     const { roundTripMillis } = this.lag;
     const delayMillis = roundTripMillis + transferMillis;
     for (const attempt of attempts) {
-      const { request } = attempt;
+      let { request } = attempt;
       attempt.sentAt = now;
+      if (request.kind === 'transact_write') {
+        // The start time keeps a node that resumes after a long pause from running the request again.
+        const startTime = toDuration(nodeMillis - (now - attempt.began));
+        request = { ...request, message: { ...request.message, startTime } };
+      }
       // A page of a scan or a watch takes long at a healthy node too.
       if (request.kind === 'get' || request.kind === 'query') {
         attempt.overdueAfterMillis = PATIENCE_MILLIS + roundTripMillis;
@@ -168,12 +185,14 @@ export class Pipeline {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
       } else if (request.kind === 'query') {
         this.callUnary(attempt, QUERY, serialize(QueryRequest, request.message), QueryResponse);
-      } else if (request.kind === 'transact_write') {
-        // The start time keeps a node that resumes after a long pause from running the request again.
-        const startTime = toDuration(nodeMillis - (now - attempt.began));
-        const message = serialize(TransactWriteRequest, { ...request.message, startTime });
-        this.callUnary(attempt, TRANSACT_WRITE, message, TransactWriteResponse);
-      } else if (request.kind === 'transact_get') {
+      } else if (request.kind === 'transact_write' && !this.carriesTransaction(attempt)) {
+        this.callUnary(
+          attempt,
+          TRANSACT_WRITE,
+          serialize(TransactWriteRequest, request.message),
+          TransactWriteResponse,
+        );
+      } else if (request.kind === 'transact_get' && !this.carriesTransaction(attempt)) {
         this.callUnary(attempt, TRANSACT_GET, serialize(TransactGetRequest, request.message), TransactGetResponse);
       } else if (request.kind === 'changes') {
         this.callUnary(attempt, CHANGES, serialize(ChangesRequest, request.message), ChangesResponse);
@@ -195,6 +214,11 @@ export class Pipeline {
     if (operations.length === 0) return written();
     this.expectMessage();
     this.stream.write({ operations }, written);
+  }
+
+  private carriesTransaction({ keys, bytes }: Attempt): boolean {
+    const small = keys <= MAX_STREAMED_TRANSACTION_KEYS && bytes <= MAX_STREAMED_TRANSACTION_BYTES;
+    return small && this.greeting?.transactions === true;
   }
 
   /** Sends a message without operations, which the node answers at once. */
@@ -323,7 +347,11 @@ export class Pipeline {
   }
 }
 
-function operation(id: number, { kind, message }: KeyRequest, millisLeft: number): PipelineRequest_Operation {
+function operation(
+  id: number,
+  { kind, message }: KeyRequest | TransactionRequest,
+  millisLeft: number,
+): PipelineRequest_Operation {
   return {
     id: BigInt(id),
     timeout: toDuration(Math.max(millisLeft, 0.001)),
@@ -332,11 +360,20 @@ function operation(id: number, { kind, message }: KeyRequest, millisLeft: number
     delete: kind === 'delete' ? message : undefined,
     increment: kind === 'increment' ? message : undefined,
     updateSet: kind === 'update_set' ? message : undefined,
+    transactWrite: kind === 'transact_write' ? message : undefined,
+    transactGet: kind === 'transact_get' ? message : undefined,
   };
 }
 
 function resultOf(outcome: PipelineResponse_Outcome, address: string): Response | QuorateError {
   if (outcome.error) return statusError(address, outcome.error);
-  const response = outcome.get ?? outcome.put ?? outcome.delete ?? outcome.increment ?? outcome.updateSet;
+  const response =
+    outcome.get ??
+    outcome.put ??
+    outcome.delete ??
+    outcome.increment ??
+    outcome.updateSet ??
+    outcome.transactWrite ??
+    outcome.transactGet;
   return response ?? new QuorateError('UNKNOWN', `${address} sent an empty answer`);
 }
