@@ -13,13 +13,16 @@ import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Topology;
+import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.testing.FreePorts;
 import java.util.ArrayList;
@@ -106,6 +109,7 @@ final class Relay implements AutoCloseable {
     private int allStreams;
     private int unannounced;
     private int pings;
+    private int unaryTransactions;
     private boolean reversed;
     private boolean hidden;
     private String unlisted = "";
@@ -213,6 +217,9 @@ final class Relay implements AutoCloseable {
 
     /** For an operation of a stream. */
     synchronized Fault faultOf(RelayPort port, Operation operation) {
+        if (operation.hasTransactWrite() || operation.hasTransactGet()) {
+            return plannedFor(port, standInFor(operation));
+        }
         Target key = targetOf(operation);
         Object request =
                 operation.hasGet() ? operation.getGet() : optionsOf(operation).getRequestId();
@@ -222,6 +229,30 @@ final class Relay implements AutoCloseable {
         Fault fault = plannedFor(port, operation);
         slow.passed(key, request, fault != Fault.NONE || port.lasting() != Fault.NONE);
         return fault;
+    }
+
+    /** For a transaction or an atomic read that has come as a unary call. */
+    synchronized Fault faultOfUnary(RelayPort port, Operation.Builder transaction) {
+        unaryTransactions++;
+        return faultOf(port, transaction.build());
+    }
+
+    /** An atomic read counts as a get, and a transaction as a put of its first key. One without a start time has the attempt 0. */
+    private static Operation standInFor(Operation transaction) {
+        if (transaction.hasTransactGet()) {
+            return Operation.newBuilder()
+                    .setGet(GetRequest.getDefaultInstance())
+                    .build();
+        }
+        TransactWriteRequest request = transaction.getTransactWrite();
+        PutRequest put = PutRequest.newBuilder()
+                .setBucket(request.getActions(0).getBucket())
+                .setKey(request.getActions(0).getKey())
+                .setOptions(WriteOptions.newBuilder()
+                        .setRequestId(request.getRequestId())
+                        .setAttempt(request.hasStartTime() ? 1 : 0))
+                .build();
+        return Operation.newBuilder().setPut(put).build();
     }
 
     /** A slow machine has made the write miss its window, so its next attempt is not counted. */
@@ -413,6 +444,7 @@ final class Relay implements AutoCloseable {
         seen.remove("");
         seen.addProperty("misrouted", passed.stream().filter(this::isMisrouted).count());
         seen.addProperty("pings", pings);
+        seen.addProperty("unaryTransactions", unaryTransactions);
         seen.addProperty("allStreams", allStreams);
         seen.addProperty("unannounced", unannounced);
         seen.addProperty("streams", streams);
@@ -426,6 +458,7 @@ final class Relay implements AutoCloseable {
         forwarded.clear();
         streams = 0;
         pings = 0;
+        unaryTransactions = 0;
         return seen;
     }
 

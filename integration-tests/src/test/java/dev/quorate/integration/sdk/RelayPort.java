@@ -14,7 +14,6 @@ import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
-import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
@@ -22,7 +21,6 @@ import dev.quorate.proto.kv.v1.TransactGetRequest;
 import dev.quorate.proto.kv.v1.TransactGetResponse;
 import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.proto.kv.v1.TransactWriteResponse;
-import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.testing.Patience;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -247,19 +245,10 @@ final class RelayPort implements AutoCloseable {
             }
         }
 
-        /** It counts as a put of its first key. One without a start time has the attempt 0. */
         @Override
         public void transactWrite(TransactWriteRequest request, StreamObserver<TransactWriteResponse> client) {
-            PutRequest put = PutRequest.newBuilder()
-                    .setBucket(request.getActions(0).getBucket())
-                    .setKey(request.getActions(0).getKey())
-                    .setOptions(WriteOptions.newBuilder()
-                            .setRequestId(request.getRequestId())
-                            .setAttempt(request.hasStartTime() ? 1 : 0))
-                    .build();
-            Fault fault = relay.plannedFor(
-                    RelayPort.this,
-                    PipelineRequest.Operation.newBuilder().setPut(put).build());
+            Fault fault = relay.faultOfUnary(
+                    RelayPort.this, PipelineRequest.Operation.newBuilder().setTransactWrite(request));
             if (!passes(fault == Fault.HANG ? Fault.FREEZE : fault, client)) {
                 return;
             }
@@ -282,7 +271,9 @@ final class RelayPort implements AutoCloseable {
 
         @Override
         public void transactGet(TransactGetRequest request, StreamObserver<TransactGetResponse> client) {
-            if (passes(faultOfPage(GetRequest.getDefaultInstance()), client)) {
+            Fault fault = relay.faultOfUnary(
+                    RelayPort.this, PipelineRequest.Operation.newBuilder().setTransactGet(request));
+            if (passes(fault, client)) {
                 KvServiceGrpc.newStub(node).transactGet(request, client);
             }
         }
@@ -332,7 +323,7 @@ final class RelayPort implements AutoCloseable {
         }
     }
 
-    /** Shows a call's metadata to the service, and counts the transactions from their first byte on. */
+    /** Shows a call's metadata to the service, and counts the unary transactions from their first byte on. */
     private final class Routing implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
