@@ -203,7 +203,7 @@ public final class RecordedWrite {
                         write.invoked,
                         world.now(),
                         received.siblings().stream().map(dots::nameOf).toList())
-                : history.ownContext(acknowledged, mayBeFound ? copiesIn(context) : List.of(), world.now());
+                : history.ownContext(acknowledged, mayBeFound ? copiesIn(context, acknowledged) : List.of(), world.now());
         answer.partial = received.partial() || mayBeFound && !request.has(Trait.RETURNS_SIBLINGS);
         answer.outdated = own == null && !request.has(Trait.RETURNS_SIBLINGS);
         answer.covered = dots.covered(key, context);
@@ -211,8 +211,9 @@ public final class RecordedWrite {
     }
 
     /** A repetition gets a context of all copies that it finds. There are several if a node below the level has built one. */
-    private List<Write> copiesIn(CausalContext context) {
+    private List<Write> copiesIn(CausalContext context, Write acknowledged) {
         return storedCopies().stream()
+                .filter(copy -> !acknowledged.isAfter(copy) && !copy.isAfter(acknowledged))
                 .filter(copy -> Optional.ofNullable(dots.dotOf(copy))
                         .filter(context::covers)
                         .isPresent())
