@@ -203,7 +203,8 @@ public final class RecordedWrite {
                         write.invoked,
                         world.now(),
                         received.siblings().stream().map(dots::nameOf).toList())
-                : history.ownContext(acknowledged, mayBeFound ? copiesIn(context, acknowledged) : List.of(), world.now());
+                : history.ownContext(
+                        acknowledged, mayBeFound ? copiesIn(context, acknowledged) : List.of(), world.now());
         answer.partial = received.partial() || mayBeFound && !request.has(Trait.RETURNS_SIBLINGS);
         answer.outdated = own == null && !request.has(Trait.RETURNS_SIBLINGS);
         answer.covered = dots.covered(key, context);
