@@ -15,7 +15,6 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Finish;
-import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.ring.Feature;
 import org.junit.jupiter.api.Test;
@@ -119,9 +118,7 @@ class Level11TransactionTracesTest extends TransactionTracesTest {
         answerOf(world.commit(E, "t", TRANSFER));
         world.raiseLevel(A, B, C, D, E);
         answerOf(world.commit(E, "t", TRANSFER));
-        world.nodes.moveClocks(AGE);
-        // It would otherwise try again, and say that it has written nothing.
-        world.park(D, Lock.class);
+        world.reuseLater("t");
         decide.run();
         assertThat(failureOf(late).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
     }

@@ -47,7 +47,7 @@ class TransactionMistakesTest {
         M6_CLIENTS_CHOOSE_THEIR_AGE(() -> new TransactionTracesTest().aStartTimeInThePastWoundsNoEarlierRun()),
         M6_THE_TIMEOUT_COUNTS_FROM_THE_FIRST_READER(
                 () -> new TwoRoundCommitTracesTest().theKeysOfAnAbandonedRunDoNotEachWaitAnew()),
-        M7_AN_UNFINISHED_COMMIT_EXPIRES(() -> new TransactionTracesTest().aCommitOutlivesTheUsualLifeOfItsRecord()),
+        M7_AN_UNFINISHED_COMMIT_EXPIRES(() -> new Level11TransactionTracesTest().aCommitOutlivesTheUsualLifeOfItsRecord()),
         M7_NO_SWEEP(() -> new TransactionTracesTest().theSweepEndsWhatADeadCoordinatorHasLeft()),
         M7_A_READER_RESOLVES_ONLY_ITS_KEY(
                 () -> new TwoRoundCommitTracesTest().whoeverFindsAnAbandonedCommitResolvesAllItsKeys()),
@@ -56,9 +56,10 @@ class TransactionMistakesTest {
                 () -> new TransactionTracesTest().aConditionThatTheOwnCommitHasBrokenIsNoFailure()),
         M8_AN_ABORTED_RUN_REPORTS_ITS_REFUSAL(() -> new TransactionTracesTest().aRefusalOfAnAbortedRunIsNotReported()),
         M8_A_RECORD_LIVES_TWO_WINDOWS(
-                () -> new TransactionTracesTest().aRequestRunsOnceAlthoughTheTimeGoesBackByAWindow()),
-        M8_A_DECISION_HAS_NO_WINDOW(
-                () -> new TwoRoundCommitTracesTest().aRepetitionUnderALaterRingIsRefusedAfterTheEndOfTheRecord()),
+                () -> new Level11TransactionTracesTest().aRequestRunsOnceAlthoughTheTimeGoesBackByAWindow()),
+        M8_A_DECISION_HAS_NO_WINDOW(() -> new TransactionTracesTest().anAttemptAfterTheEndOfTheRecordIsRefused()),
+        M8_ANY_STEP_ENDS_AN_EXPIRED_OUTCOME(
+                () -> new TwoRoundCommitTracesTest().aTimeThatIsAheadTakesNoOutcomeFromARepetition()),
         M8_A_LATE_DECISION_LOOKS_LIKE_AN_ABORT(() -> new TransactionTracesTest().withoutItsRecordACommitEndsUnknown()),
         M9_A_TERM_IS_KEPT_OVER_A_STATE(
                 () -> new TwoRoundCommitTracesTest().anOwnerThatHasMissedTheRecordLearnsItFromItsVoters()),

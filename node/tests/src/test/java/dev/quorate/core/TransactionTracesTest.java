@@ -336,7 +336,7 @@ class TransactionTracesTest {
         Runnable decide = world.park(D, Decide.class);
         var late = world.commit(D, "t", TRANSFER);
         answerOf(world.commit(E, "t", TRANSFER));
-        world.nodes.moveClocks(AGE);
+        world.reuseLater("t");
         // A further run would end as if nothing had been written.
         world.park(D, Begin.class);
         world.park(D, Lock.class);
@@ -347,7 +347,7 @@ class TransactionTracesTest {
     @Test
     void anAttemptAfterTheEndOfTheRecordIsRefused() {
         answerOf(world.commit(D, "t", TRANSFER));
-        world.nodes.moveClocks(AGE);
+        world.collectRecords();
         assertThat(failureOf(world.commit(E, "t", TRANSFER)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
         assertThat(world.get("x", "y")).isEqualTo("9 11");
     }

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -271,6 +272,20 @@ final class TransactionWorld {
                     .withRetention(1000, owner.node().ring().state().version(), owner.nowSeconds())));
         });
         nodes.pass(Duration.ofSeconds(3));
+    }
+
+    /** Lets all records expire, and has them collected. */
+    void collectRecords() {
+        nodes.pass(AGE.plus(WINDOW.multipliedBy(2)));
+        IntStream.range(0, 3).forEach(run -> nodes.collect());
+        assertThat(nodes.records()).as("x and y on three owners").isEqualTo(6);
+    }
+
+    /** Lets the outcome of that id expire, and gives the id to another transaction. */
+    void reuseLater(String id) {
+        nodes.moveClocks(AGE);
+        startAgain(id, Duration.ZERO);
+        answerOf(commit(ConsensusWorld.E, id, put("z", "1")));
     }
 
     Duration wallTime() {

@@ -16,7 +16,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
-import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.peer.PeerRequest;
@@ -56,11 +55,13 @@ class TwoRoundCommitTracesTest {
     }
 
     @Test
-    void aRepetitionUnderALaterRingIsRefusedAfterTheEndOfTheRecord() {
-        answerOf(world.commit(D, "t", TRANSFER));
-        world.changeRing();
+    void aTimeThatIsAheadTakesNoOutcomeFromARepetition() {
+        var first = world.commit(D, "t", TRANSFER);
         world.nodes.moveClocks(AGE);
-        assertThat(failureOf(world.commit(E, "t", TRANSFER)).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+        world.start(E, "t", TRANSFER);
+        world.nodes.moveClocks(AGE.negated());
+        world.changeRing();
+        assertThat(answerOf(world.commit(E, "t", TRANSFER))).isEqualTo(answerOf(first));
         assertThat(world.get("x", "y")).isEqualTo("9 11");
     }
 
@@ -91,9 +92,7 @@ class TwoRoundCommitTracesTest {
         world.start(D, "t", TRANSFER);
         assertThat(world.get("x", "y")).isEqualTo("10 10");
         Duration began = world.wallTime();
-        world.nodes.pass(AGE.plus(WINDOW.multipliedBy(2)));
-        IntStream.range(0, 3).forEach(run -> world.nodes.collect());
-        assertThat(world.nodes.records()).as("two keys on three owners").isEqualTo(6);
+        world.collectRecords();
         world.nodes.moveClocks(began.minus(world.wallTime()));
         decide.run();
 

@@ -31,13 +31,20 @@ final class RecordTransitions {
         this.plain = plain;
     }
 
-    /** For a record that has expired. Only its outcome ends, and its closed runs stay closed until it is collected (transactions.md M4). */
-    RegisterState expired(RegisterState state) {
+    /**
+     * For a record that has expired. Its closed runs stay closed until it is collected (transactions.md M4). Its outcome ends only for a later call, so that
+     * an owner whose time is ahead cannot take it from the repetitions of the first one (M8).
+     */
+    RegisterState expired(RegisterOperation operation, RegisterState state, long nowMillis) {
         TransactionRecord record = Objects.requireNonNull(TransactionRecord.in(state));
         if (record.isOfLevel11()) {
             return state.expired();
         }
-        return record.run() == null
+        boolean isLaterCall = operation instanceof RegisterOperation.ApplyStep take
+                && take.step() instanceof Decide later
+                && later.isNamed()
+                && config().isInTransactionWindow(later.startMillis(), nowMillis);
+        return record.run() == null || !isLaterCall
                 ? state
                 : stored(new TransactionRecord(record.closed(), null), state.expiryMillis(), state, state.version());
     }

@@ -309,7 +309,7 @@ final class RequestBatch {
                 continue;
             }
             long nowMillis = local.lifetimes().nowMillis();
-            RegisterState current = registers.transitions.afterExpiry(key, state, nowMillis);
+            RegisterState current = registers.transitions.afterExpiry(key, request.operation(), state, nowMillis);
             Failure objection = current == state
                     ? null
                     : local.clockGate()

@@ -36,11 +36,13 @@ final class Transitions {
     }
 
     /** The state itself, unless its value has expired by then. A locked value does not end (transactions.md M3). */
-    RegisterState afterExpiry(Key key, RegisterState state, long nowMillis) {
+    RegisterState afterExpiry(Key key, RegisterOperation operation, RegisterState state, long nowMillis) {
         if (!hasExpired(state, nowMillis)) {
             return state;
         }
-        return local.keyspace().isTransactionRecord(key) ? records.expired(state) : state.expired();
+        return local.keyspace().isTransactionRecord(key)
+                ? records.expired(operation, state, nowMillis)
+                : state.expired();
     }
 
     private static boolean hasExpired(RegisterState state, long nowMillis) {
@@ -50,7 +52,7 @@ final class Transitions {
     /** What a read answers if the state is chosen; null if the read has to change it, by an expiry or a touch (consensus.md P10). */
     @Nullable
     RegisterState unchangedBy(Key key, RegisterOperation.ReadValue read, RegisterState state, long nowMillis) {
-        RegisterState current = afterExpiry(key, state, nowMillis);
+        RegisterState current = afterExpiry(key, read, state, nowMillis);
         boolean expires = current != state;
         return expires || touched(current, read.touchMillis(), nowMillis) != current ? null : current;
     }
