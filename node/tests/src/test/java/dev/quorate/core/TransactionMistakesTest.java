@@ -47,7 +47,8 @@ class TransactionMistakesTest {
         M6_CLIENTS_CHOOSE_THEIR_AGE(() -> new TransactionTracesTest().aStartTimeInThePastWoundsNoEarlierRun()),
         M6_THE_TIMEOUT_COUNTS_FROM_THE_FIRST_READER(
                 () -> new TwoRoundCommitTracesTest().theKeysOfAnAbandonedRunDoNotEachWaitAnew()),
-        M7_AN_UNFINISHED_COMMIT_EXPIRES(() -> new Level11TransactionTracesTest().aCommitOutlivesTheUsualLifeOfItsRecord()),
+        M7_AN_UNFINISHED_COMMIT_EXPIRES(
+                () -> new Level11TransactionTracesTest().aCommitOutlivesTheUsualLifeOfItsRecord()),
         M7_NO_SWEEP(() -> new TransactionTracesTest().theSweepEndsWhatADeadCoordinatorHasLeft()),
         M7_A_READER_RESOLVES_ONLY_ITS_KEY(
                 () -> new TwoRoundCommitTracesTest().whoeverFindsAnAbandonedCommitResolvesAllItsKeys()),
