@@ -13,7 +13,6 @@ import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.TransactionRecord.RunOutcome;
 import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
-import dev.quorate.core.operation.TransactionStep.Done;
 import dev.quorate.core.operation.TransactionStep.Finish;
 import dev.quorate.core.operation.TransactionStep.KeyWrite;
 import dev.quorate.core.operation.TransactionStep.Lock;
@@ -22,6 +21,7 @@ import dev.quorate.core.operation.TransactionStep.Prepare;
 import dev.quorate.core.operation.TransactionStep.Recorded;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.operation.TransactionStep.StepAnswer;
+import dev.quorate.core.operation.TransactionStep.StepDone;
 import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
@@ -114,7 +114,7 @@ public final class StepCodec {
     public static StepAnswer answer(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
         StepAnswer answer = switch (in.intBetween(DONE, TOO_LATE, "kind of an answer")) {
-            case DONE -> Done.INSTANCE;
+            case DONE -> StepDone.INSTANCE;
             case ABSENT -> new Recorded(null, false);
             case RECORDED -> new Recorded(TransactionRecord.read(in), false);
             case TOO_LATE -> new Recorded(TransactionRecord.read(in), true);

@@ -165,7 +165,7 @@ public sealed interface TransactionStep {
     record Locked(long version, ActionResult result, GetCommand.@Nullable GetAnswer read) implements StepAnswer {}
 
     /** To {@link Prepare}; and to {@link Resolve}, after which the key has no intent of that run. */
-    record Done() implements StepAnswer {
-        public static final Done INSTANCE = new Done();
+    record StepDone() implements StepAnswer {
+        public static final StepDone INSTANCE = new StepDone();
     }
 }

@@ -65,7 +65,7 @@ class StepCodecTest {
                 new TransactionStep.Recorded(committed(9, false), false),
                 new TransactionStep.Recorded(committed(9, true), false),
                 new TransactionStep.Locked(7, RESULT, null),
-                TransactionStep.Done.INSTANCE);
+                TransactionStep.StepDone.INSTANCE);
     }
 
     private static TransactionRecord committed(long closed, boolean named) {

@@ -231,7 +231,7 @@ public final class RegisterCoordinator {
             return locked(lock, chosen);
         }
         if (step instanceof TransactionStep.Resolve || step instanceof TransactionStep.Prepare) {
-            return TransactionStep.Done.INSTANCE;
+            return TransactionStep.StepDone.INSTANCE;
         }
         TransactionRecord record = TransactionRecord.in(chosen.state());
         if (record == null || record.finalRun() != null && !record.finalRun().isUnfinished()) {

@@ -102,7 +102,7 @@ final class StepSender {
             if (keyspace.isDropped(key)) {
                 end(
                         step instanceof TransactionStep.Resolve
-                                ? Result.of(TransactionStep.Done.INSTANCE)
+                                ? Result.of(TransactionStep.StepDone.INSTANCE)
                                 : Result.failed(Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
                                         .with("buckets", keyspace.names())));
             } else if (!keyspace.knowsBucketOf(key)) {

@@ -44,7 +44,7 @@ final class TransactionQueue {
     // Equal keys of different buckets share a line. Only used for look-ups: its order is never visible.
     private final Map<Bytes, Line> ofKeys = new HashMap<>();
     /** Transactions that have ended, and whose lines are still to move on. Those that start then may end at once. */
-    private final ArrayDeque<Place> ending = new ArrayDeque<>();
+    private final ArrayDeque<TransactionPlace> ending = new ArrayDeque<>();
 
     private int waiting;
 
@@ -60,20 +60,20 @@ final class TransactionQueue {
     }
 
     void add(ClientTransaction request, Duration timeout, QueuedTransaction transaction) {
-        new Place(
+        new TransactionPlace(
                         request.actions().subList(0, Math.min(request.actions().size(), request.weight())),
                         timeout,
                         transaction)
                 .advance();
     }
 
-    private void end(Place place) {
+    private void end(TransactionPlace place) {
         ending.add(place);
         if (ending.size() > 1) {
             return;
         }
         try {
-            for (Place next = place; next != null; next = ending.peek()) {
+            for (TransactionPlace next = place; next != null; next = ending.peek()) {
                 next.leaveLines();
                 ending.remove();
             }
@@ -85,7 +85,7 @@ final class TransactionQueue {
     /** Transactions pass whenever the limit is not reached, so that a heavy one is not starved. */
     private static final class Line {
         private final int maxWeight;
-        private @Nullable Set<Place> places;
+        private @Nullable Set<TransactionPlace> places;
         private int weight;
         /** Whether a transaction has waited for too long since the line was last empty. */
         private boolean standing;
@@ -98,12 +98,12 @@ final class TransactionQueue {
             return weight >= maxWeight;
         }
 
-        void add(Place place) {
+        void add(TransactionPlace place) {
             places = places == null ? new LinkedHashSet<>() : places;
             places.add(place);
         }
 
-        void remove(Place place) {
+        void remove(TransactionPlace place) {
             Objects.requireNonNull(places).remove(place);
             standing &= !places.isEmpty();
         }
@@ -115,7 +115,7 @@ final class TransactionQueue {
         }
     }
 
-    private final class Place {
+    private final class TransactionPlace {
         private final List<KeyAction> actions;
         private final Duration timeout;
         private final QueuedTransaction transaction;
@@ -125,7 +125,7 @@ final class TransactionQueue {
         private boolean countsForLoop;
         private boolean over;
 
-        Place(List<KeyAction> actions, Duration timeout, QueuedTransaction transaction) {
+        TransactionPlace(List<KeyAction> actions, Duration timeout, QueuedTransaction transaction) {
             this.actions = actions;
             this.timeout = timeout;
             this.transaction = transaction;

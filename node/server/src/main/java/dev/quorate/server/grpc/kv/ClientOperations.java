@@ -62,7 +62,7 @@ public final class ClientOperations {
     }
 
     /** It counts by its keys, in a window of its own. */
-    private record Transaction(Router router, ClientTransaction request)
+    private record TransactionOperation(Router router, ClientTransaction request)
             implements Operation<ClientTransaction.TransactionAnswer> {
         @Override
         public CompletionStage<Result<ClientTransaction.TransactionAnswer>> start(@Nullable Duration timeout) {
@@ -312,7 +312,7 @@ public final class ClientOperations {
                 transaction.reads() ? OperationKind.TRANSACT_GET : OperationKind.TRANSACT_WRITE,
                 actions.isEmpty() ? "" : actions.get(0).bucket(),
                 actions.isEmpty() ? null : actions.get(0).key(),
-                new Transaction(router, transaction),
+                new TransactionOperation(router, transaction),
                 timeout,
                 requestBytes,
                 recipient);
@@ -461,7 +461,7 @@ public final class ClientOperations {
         }
 
         from.began(call.streamed());
-        if (operation instanceof Transaction transaction) {
+        if (operation instanceof TransactionOperation transaction) {
             from.queue().transactionBegan(transaction.request.weight());
         } else if (!kind.isPage()) {
             from.queue().began();
@@ -652,7 +652,7 @@ public final class ClientOperations {
         long nanos = context.clock().nanos() - startNanos;
         context.capacity().hold(-requestBytes);
         call.connection().ended(call.streamed());
-        if (operation instanceof Transaction transaction) {
+        if (operation instanceof TransactionOperation transaction) {
             call.connection().queue().transactionEnded(transaction.request.weight(), nanos);
         } else if (!kind.isPage()) {
             call.connection().queue().ended(nanos);
