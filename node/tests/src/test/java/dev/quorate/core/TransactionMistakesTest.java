@@ -40,6 +40,7 @@ class TransactionMistakesTest {
         M6_A_RESTART_OVERTAKES_ITS_DROPS(() -> new TransactionTracesTest().aBurstThatFitsIntoItsTimeoutCommitsWhole()),
         M6_AN_ATTEMPT_WAITS_BEHIND_ITS_RUN(
                 () -> new TwoRoundCommitTracesTest().aLaterAttemptDoesNotWaitBehindItsOwnRun()),
+        M6_SHORT_STEPS_MAKE_RIVALS(() -> new TransactionTracesTest().aLockWithLittleTimeStaysAtItsFirstOwner()),
         M6_A_FAILED_LOCK_KEEPS_ITS_TURN(
                 () -> new TransactionTracesTest().aLockWhoseConditionFailsLeavesTheKeyToTheOthers()),
         M6_A_RETRY_IS_NOT_LATE(() -> new Level11TransactionTracesTest().overloadedKeysGoOnCommitting()),

@@ -440,6 +440,17 @@ class TransactionTracesTest {
     }
 
     @Test
+    void aLockWithLittleTimeStaysAtItsFirstOwner() {
+        world.nodes.park(message -> message.request() instanceof PeerRequest.Vote && !world.isVoteOnRecord(message));
+        List<Integer> asked = new ArrayList<>();
+        world.nodes.refuse(message -> message.request() instanceof PeerRequest.TakeStep take
+                && take.step() instanceof Lock
+                && !asked.add(message.to().number()));
+        failureOf(world.afterAMoment(world.send(D, "t", Duration.ofMillis(150), TRANSFER)));
+        assertThat(asked).containsOnly(A);
+    }
+
+    @Test
     void aLockJudgesAndSetsExpiries() {
         answerOf(world.commit(D, "t", put("z", "1", WINDOW)));
         answerOf(world.commit(D, "u", onlyIf(KeyCondition.PRESENT, look("z"))));

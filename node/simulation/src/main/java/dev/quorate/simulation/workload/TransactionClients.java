@@ -109,7 +109,10 @@ final class TransactionClients implements Workload.Clients {
                     () -> {});
         }
         for (KeySet set : sets) {
-            stage.await("an atomic read after healing", () -> set.readAtRest, set::probe);
+            stage.await(
+                    "an atomic read after healing",
+                    () -> set.readAtRest,
+                    () -> set.readAtomically(set.allKeys(), values -> set.readAtRest = true));
         }
         Duration clockDifference =
                 cluster.deployment().expires() ? Duration.ofMillis(2 * Deployment.SKEW_MILLIS) : Duration.ofDays(7);
@@ -140,7 +143,6 @@ final class TransactionClients implements Workload.Clients {
         // By key and value. Only used for look-ups: its order is never visible.
         private final Map<List<Long>, Long> versions = new HashMap<>();
         private boolean readAtRest;
-        private int openReads;
 
         KeySet(int number) {
             this.number = number;
@@ -252,21 +254,12 @@ final class TransactionClients implements Workload.Clients {
                                     stage.world().now()));
         }
 
-        /** One read at a time: on slow disks, a new one at each look would be more than the keys can serve. */
-        void probe() {
-            if (openReads == 0) {
-                readAtomically(allKeys(), values -> readAtRest = true);
-            }
-        }
-
         void readAtomically(List<Integer> keys, Consumer<List<ClientAnswer>> then) {
             TransactionCall call = beginRead(keys);
             List<KeyAction> items = keys.stream()
                     .map(key -> new KeyAction(bucketOf(key), Bytes.utf8(nameOf(key)), KeyCondition.NONE, null))
                     .toList();
-            openReads++;
             transactions.read(items, result -> {
-                openReads--;
                 if (result instanceof Result.Answered<TransactionAnswer> answered) {
                     List<ClientAnswer> values = answered.answer().values();
                     call.succeeded(

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forwarder {
     private static final Duration FIRST_LOOK = Duration.ofMillis(10);
+    private static final Duration MIN_STEP_SHARE = Duration.ofMillis(500);
 
     /** Coordinates an operation on this node, when its turn among the owners has come. */
     public interface OwnTurn<A> {
@@ -201,6 +202,8 @@ public final class Forwarder {
         private final LongFunction<PeerRequest.Keyed> request;
         private final Key key;
         private final boolean repeatable;
+        /** A step with a short deadline would otherwise make all owners rivals for its key, and hold up the transactions that have time. */
+        private final long minShareNanos;
         // Null for a read or a step.
         private final @Nullable WriteCommand write;
         private final boolean nearOnly;
@@ -239,6 +242,7 @@ public final class Forwarder {
             this.nearOnly = nearOnly;
             this.start = start;
             this.repeatable = any instanceof PeerRequest.ForwardGet || any instanceof PeerRequest.TakeStep;
+            this.minShareNanos = any instanceof PeerRequest.TakeStep ? MIN_STEP_SHARE.toNanos() : 0;
             this.write = any instanceof PeerRequest.ForwardWrite forward ? forward.command() : null;
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
             this.done = done;
@@ -376,7 +380,9 @@ public final class Forwarder {
             void begin() {
                 long leftNanos = Math.max(0, deadlineNanos - node.clock().nanos());
                 // A read keeps time to ask the others if the first owner does not answer. A write gets the whole time.
-                long shareNanos = repeatable ? leftNanos / (candidates.size() - tried.size()) : leftNanos;
+                long shareNanos = repeatable
+                        ? Math.max(leftNanos / (candidates.size() - tried.size()), Math.min(leftNanos, minShareNanos))
+                        : leftNanos;
                 tried.add(owner);
                 open++;
                 if (ownTurn != null) {
