@@ -34,16 +34,16 @@ class TransactionMistakesTest {
         M6_NO_WOUNDS(() -> new TransactionTracesTest().anOlderTransactionDoesNotWaitForAYoungerOne()),
         M6_LATE_LOCKS_KEEP_THEIR_TURNS(() -> new TransactionTracesTest().overloadedKeysGoOnCommitting()),
         M6_ATTEMPTS_BECOME_LATE_ONE_BY_ONE(() -> new TransactionTracesTest().overloadedKeysGoOnCommitting()),
-        M6_WAITING_LOCKS_GO_TO_RIVALS(() -> new TransactionTracesTest().overloadedKeysGoOnCommitting()),
+        M6_WAITING_LOCKS_GO_TO_RIVALS(() -> new TwoRoundCommitTracesTest().soDoesALockThatWaitsForItsKey()),
         M6_LATE_LOCKS_NEVER_WAIT(() -> new TransactionTracesTest().aBurstThatFitsIntoItsTimeoutCommitsWhole()),
         M6_EACH_TURN_WAKES_ALL_LOCKS(() -> new TransactionTracesTest().aBurstThatFitsIntoItsTimeoutCommitsWhole()),
         M6_A_RESTART_OVERTAKES_ITS_DROPS(() -> new TransactionTracesTest().aBurstThatFitsIntoItsTimeoutCommitsWhole()),
         M6_AN_ATTEMPT_WAITS_BEHIND_ITS_RUN(
                 () -> new TwoRoundCommitTracesTest().aLaterAttemptDoesNotWaitBehindItsOwnRun()),
-        M6_SHORT_STEPS_MAKE_RIVALS(() -> new TransactionTracesTest().aLockWithLittleTimeStaysAtItsFirstOwner()),
+        M6_SHORT_STEPS_MAKE_RIVALS(() -> new TwoRoundCommitTracesTest().aLockWithLittleTimeStaysAtItsFirstOwner()),
         M6_A_FAILED_LOCK_KEEPS_ITS_TURN(
                 () -> new TransactionTracesTest().aLockWhoseConditionFailsLeavesTheKeyToTheOthers()),
-        M6_A_RETRY_IS_NOT_LATE(() -> new Level11TransactionTracesTest().overloadedKeysGoOnCommitting()),
+        M6_A_RETRY_IS_NOT_LATE(() -> new TransactionTracesTest().aRetryOfAnOldCallLeavesALongQueueToFreshOnes()),
         M6_ONE_RIVAL_IS_AN_OVERLOAD(() -> new TransactionTracesTest().aLateLockKeepsItsTurnInAShortQueue()),
         M6_CLIENTS_CHOOSE_THEIR_AGE(() -> new TransactionTracesTest().aStartTimeInThePastWoundsNoEarlierRun()),
         M6_THE_TIMEOUT_COUNTS_FROM_THE_FIRST_READER(

@@ -440,14 +440,16 @@ class TransactionTracesTest {
     }
 
     @Test
-    void aLockWithLittleTimeStaysAtItsFirstOwner() {
-        world.nodes.park(message -> message.request() instanceof PeerRequest.Vote && !world.isVoteOnRecord(message));
-        List<Integer> asked = new ArrayList<>();
-        world.nodes.refuse(message -> message.request() instanceof PeerRequest.TakeStep take
-                && take.step() instanceof Lock
-                && !asked.add(message.to().number()));
-        failureOf(world.afterAMoment(world.send(D, "t", Duration.ofMillis(150), TRANSFER)));
-        assertThat(asked).containsOnly(A);
+    void aRetryOfAnOldCallLeavesALongQueueToFreshOnes() {
+        world.park(D, Resolve.class);
+        world.startJustNow(D, "first", TRANSFER);
+        IntStream.range(0, 8)
+                .forEach(id -> ClientCalls.begun(world.send(E, "fresh" + id, ConsensusWorld.TIMEOUT, TRANSFER)));
+        world.nodes.pass(Duration.ofMillis(10));
+        world.startAgain("late", WINDOW.dividedBy(2));
+        var late = world.send(E, "late", Duration.ofSeconds(1), TRANSFER);
+        world.nodes.pass(SHORT);
+        assertThat(failureOf(late).kind()).isEqualTo(Failure.Kind.OVERLOADED);
     }
 
     @Test

@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.TransactionStep.Decide;
+import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.storage.Table;
@@ -228,6 +229,33 @@ class TwoRoundCommitTracesTest {
         return world.nodes.nodes().stream()
                 .mapToInt(node -> node.storage.content(Table.DUE).size())
                 .sum();
+    }
+
+    @Test
+    void aLockWithLittleTimeStaysAtItsFirstOwner() {
+        world.nodes.park(message -> message.request() instanceof PeerRequest.Vote && !world.isVoteOnRecord(message));
+        assertThat(ownersAskedForLocksWithin(Duration.ofMillis(150))).containsOnly(A);
+    }
+
+    @Test
+    void soDoesALockThatWaitsForItsKey() {
+        world.park(E, Decide.class);
+        world.startJustNow(E, "holder", TRANSFER);
+        world.nodes.park(message ->
+                world.isVoteOnRecord(message) && ConsensusWorld.sent(message).accepted() != 0);
+        world.nodes.messagesTake(MESSAGE.multipliedBy(20), MESSAGE.multipliedBy(20));
+        assertThat(ownersAskedForLocksWithin(Duration.ofSeconds(3))).containsOnly(A);
+    }
+
+    private List<Integer> ownersAskedForLocksWithin(Duration timeout) {
+        List<Integer> asked = new ArrayList<>();
+        world.nodes.refuse(message -> message.request() instanceof PeerRequest.TakeStep take
+                && take.step() instanceof Lock
+                && !asked.add(message.to().number()));
+        var transfer = world.send(D, "t", timeout, TRANSFER);
+        world.nodes.pass(timeout);
+        failureOf(world.afterAMoment(transfer));
+        return asked;
     }
 
     @Test
