@@ -1,6 +1,7 @@
 package dev.quorate.cli;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.NetworkThread;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -111,7 +112,9 @@ final class ArchiveRecording {
     private static final class FixedTopology extends TopologyServiceGrpc.TopologyServiceImplBase {
         @Override
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> answer) {
-            answer.onNext(GetTopologyResponse.getDefaultInstance());
+            GetTopologyResponse.Builder response = GetTopologyResponse.newBuilder();
+            response.getTopologyBuilder().setLevel(Levels.LATEST_LEVEL);
+            answer.onNext(response.build());
             answer.onCompleted();
         }
     }

@@ -100,6 +100,7 @@ final class FakeBuckets implements AutoCloseable {
 
     final Map<String, Bucket> buckets = new ConcurrentSkipListMap<>();
     final FakeFeed feed = new FakeFeed();
+    final FakeLocks locks = new FakeLocks(buckets, feed);
     final Map<String, User> users = new ConcurrentSkipListMap<>();
     /** By key: the error of its next put among many. */
     final Map<String, StatusRuntimeException> refusals = new ConcurrentHashMap<>();
@@ -119,6 +120,9 @@ final class FakeBuckets implements AutoCloseable {
 
     /** Runs after each put of a Pipeline that has reached the store. */
     volatile Runnable afterPut = () -> {};
+
+    /** Runs before each page of a scan. */
+    volatile Runnable beforeScan = () -> {};
 
     volatile int level = 11;
     volatile int replicas = 3;
@@ -144,9 +148,14 @@ final class FakeBuckets implements AutoCloseable {
     /** Scans and queries that are answered before one fails. */
     volatile int pagesLeft = Integer.MAX_VALUE;
 
+    /** False as for a node of 1.4.0, which lists the keys of a count. */
+    volatile boolean counts = true;
+
     final AtomicInteger putsLeft = new AtomicInteger(Integer.MAX_VALUE);
     /** Whether the administration port refuses this user. */
     volatile boolean denies;
+    /** Whether the topology says that this user is an admin. */
+    volatile boolean admin;
 
     /** Of the latest read among many. */
     volatile ReadOptions readOptions = ReadOptions.getDefaultInstance();
@@ -289,6 +298,7 @@ final class FakeBuckets implements AutoCloseable {
                 .setExpiresByDefault(bucket.getSettings().getExpireAfter().getSeconds() > 0));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)
+                .setAdmin(admin)
                 .setTime(Timestamps.fromMillis(System.currentTimeMillis() + 1000 * secondsAhead))
                 .setLimits(Limits.newBuilder().setMaxRecordBytes(maxRecordBytes))
                 .build();
@@ -361,6 +371,8 @@ final class FakeBuckets implements AutoCloseable {
                 unary(KvServiceGrpc.getScanMethod(), this::scan),
                 unary(KvServiceGrpc.getQueryMethod(), this::query),
                 unary(KvServiceGrpc.getChangesMethod(), feed::page),
+                unary(KvServiceGrpc.getPauseTransactionsMethod(), locks::count),
+                unary(KvServiceGrpc.getHoldChangesMethod(), locks::hold),
                 ServerMethodDefinition.create(
                         KvServiceGrpc.getPipelineMethod(), ServerCalls.asyncBidiStreamingCall(this::pipeline)),
                 ServerMethodDefinition.create(
@@ -544,6 +556,9 @@ final class FakeBuckets implements AutoCloseable {
             }
             page.setResumeAfter(size < left.size() ? key : ByteString.EMPTY);
         }
+        if (counts && request.getCountOnly()) {
+            page.setCount(page.getEntriesCount()).clearEntries();
+        }
         return page.build();
     }
 
@@ -556,6 +571,7 @@ final class FakeBuckets implements AutoCloseable {
     /** In the order of the keys. Filters after it has cut the page, so that pages may be empty. */
     private ScanResponse scan(ScanRequest request) {
         requests.add(request);
+        beforeScan.run();
         Bucket scanned = buckets.get(request.getBucket());
         if (scanned != null && !scanned.getSeparator().isEmpty() && !request.getKnowsGroups()) {
             throw FakeNode.refusal(Status.Code.FAILED_PRECONDITION, "WRONG_BUCKET_TYPE", "upgrade the client");

@@ -20,6 +20,11 @@ final class FakeFeed {
     /** By cursor: the error of its next use. */
     final Map<Integer, StatusRuntimeException> refusals = new ConcurrentHashMap<>();
 
+    /** Whether the bucket's settings have the feed. */
+    volatile boolean set = true;
+
+    volatile boolean held;
+
     /** Without values, the key was deleted. */
     void add(String key, String... values) {
         events.add(ScanResponse.Entry.newBuilder()
@@ -40,7 +45,7 @@ final class FakeFeed {
     }
 
     ChangesResponse page(ChangesRequest request) {
-        if (!request.getBucket().equals("carts")) {
+        if (!request.getBucket().equals("carts") || !(set || held && request.getWithLocks())) {
             throw FakeNode.refusal(Status.Code.FAILED_PRECONDITION, "CHANGES_OFF", "no feed");
         }
         int from = request.getCursor().isEmpty()

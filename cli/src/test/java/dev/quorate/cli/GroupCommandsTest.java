@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands do with a bucket that has a separator. */
 class GroupCommandsTest {
@@ -78,6 +79,7 @@ class GroupCommandsTest {
         "bucket create s --separator §, has 2 bytes",
         "bucket create s --separator=, has 0 bytes",
         "query a/ --limit 0, --limit must be at least 1",
+        "query a/ --count --limit 5, --count and --limit exclude each other",
         "query a/ --after=, --after is empty",
         "del --prefix a/ --end= --yes -b chats, --end is empty",
         "del a/1 --start a/1 -b chats, --start needs --prefix",
@@ -114,6 +116,22 @@ class GroupCommandsTest {
                 .isEqualTo(kvctl("scan --prefix a/1 -b chats -o json")
                         .out()
                         .replaceFirst("\"context\":\"[^\"]*", "\"context\":\""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCountAddsUpItsPagesWhetherTheNodeCountsOrLists(boolean counts) {
+        node.counts = counts;
+
+        assertThat(kvctl("query a/ -b chats --count")).isEqualTo(new Run(0, "5\n", ""));
+        assertThat(kvctl("query --partition a -b chats --count --start a/4 -o json")
+                        .out())
+                .isEqualTo("{\"count\":2}\n");
+        assertThat(kvctl("del --prefix a/ --dry-run -b chats").out()).isEqualTo("5 keys would be deleted\n");
+        assertThat(kvctl("del --prefix a/ --end a/3 --dry-run -b chats").out()).isEqualTo("2 keys would be deleted\n");
+        assertThat(node.received(QueryRequest.class))
+                .hasSize(4 * 3)
+                .allMatch(request -> request.getCountOnly() && request.getKeysOnly());
     }
 
     @Test

@@ -202,6 +202,19 @@ class LifecycleCommandsTest {
     }
 
     @Test
+    void level11GetsNoActionWhoseFieldsItWouldIgnore() {
+        node.level = 11;
+        for (String options : List.of(
+                "--if-value k=v", "--incr k=1 --at-least k=0", "--incr k=1 --at-most k=0", "--put k=v --keep-ttl k")) {
+            Run run = kvctl("txn --del other " + options);
+            assertThat(run.exitCode()).as(options).isEqualTo(1);
+            assertThat(run.err())
+                    .as(options)
+                    .contains("has level 11", "needs level 12; nothing was written", "kvctl cluster upgrade");
+        }
+    }
+
+    @Test
     void anExpiryIsShownOnlyWhereAValueHasOne() {
         node.store("default", "plain", "a");
         node.store("default", "plain", "b");

@@ -1,18 +1,27 @@
 package dev.quorate.sdk;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.TransactWriteRequest.Action;
 import java.time.Duration;
-import java.util.Objects;
 
-/** The condition of one action of a {@link Transaction}, and the life of the value that it writes. Thread-safe. */
+/**
+ * The condition of one action of a transaction, the bounds of an increment, and the life of the value that it writes. {@code ifValue}, the bounds and {@code
+ * withKeepTtl(true)} need cluster level 12. Thread-safe.
+ */
 public final class ActionOptions {
     /** No condition, and the bucket's default expiry. */
-    public static final ActionOptions DEFAULT = new ActionOptions(Action.getDefaultInstance());
+    public static final ActionOptions DEFAULT = new ActionOptions(Action.getDefaultInstance(), false);
 
     private final Action fields;
 
-    private ActionOptions(Action fields) {
+    /** Whether the program has chosen an expiry, which may also be the bucket's default. */
+    final boolean namesExpiry;
+
+    private ActionOptions(Action fields, boolean namesExpiry) {
         this.fields = fields;
+        this.namesExpiry = namesExpiry;
     }
 
     /** The key has no value. */
@@ -22,7 +31,7 @@ public final class ActionOptions {
 
     /** The key has a value. */
     public static ActionOptions ifPresent() {
-        return new ActionOptions(Action.newBuilder().setIfPresent(true).build());
+        return new ActionOptions(Action.newBuilder().setIfPresent(true).build(), false);
     }
 
     /** The key has this {@link Versioned#version()}, which is 0 for an absent key. */
@@ -30,17 +39,53 @@ public final class ActionOptions {
         if (version < 0) {
             throw new IllegalArgumentException("version is " + version + ", below 0");
         }
-        return new ActionOptions(Action.newBuilder().setIfVersion(version).build());
+        return new ActionOptions(Action.newBuilder().setIfVersion(version).build(), false);
+    }
+
+    /** The key has exactly these bytes. It needs the right to read the key. */
+    public static ActionOptions ifValue(byte[] value) {
+        ByteString bytes = ByteString.copyFrom(requireNonNull(value, "value"));
+        return new ActionOptions(Action.newBuilder().setIfValue(bytes).build(), false);
+    }
+
+    /** As {@link #ifValue(byte[])}, with the bytes that the codec of this bucket makes of the value. */
+    public static <T> ActionOptions ifValue(Bucket<T> bucket, T value) {
+        return ifValue(requireNonNull(bucket, "bucket").shape().encode(requireNonNull(value, "value")));
+    }
+
+    /** As {@link #withAtLeast}, without a condition. */
+    public static ActionOptions atLeast(long lowest) {
+        return DEFAULT.withAtLeast(lowest);
+    }
+
+    /** As {@link #withAtMost}, without a condition. */
+    public static ActionOptions atMost(long highest) {
+        return DEFAULT.withAtMost(highest);
+    }
+
+    /** For an increment: the transaction fails with {@code PRECONDITION_FAILED} if the number would be lower afterwards. */
+    public ActionOptions withAtLeast(long lowest) {
+        return new ActionOptions(fields.toBuilder().setAtLeast(lowest).build(), namesExpiry);
+    }
+
+    /** For an increment: the transaction fails with {@code PRECONDITION_FAILED} if the number would be higher afterwards. */
+    public ActionOptions withAtMost(long highest) {
+        return new ActionOptions(fields.toBuilder().setAtMost(highest).build(), namesExpiry);
     }
 
     /** For a put, or an increment that creates its key: the value expires after this time, 1 ms to 3650 days. */
     public ActionOptions withTtl(Duration ttl) {
-        Options.checkLifetime("ttl", Objects.requireNonNull(ttl, "ttl"));
+        Options.checkLifetime("ttl", requireNonNull(ttl, "ttl"));
         return new ActionOptions(
-                fields.toBuilder().setExpireAfter(Options.toWire(ttl)).build());
+                fields.toBuilder().setExpireAfter(Options.toWire(ttl)).build(), true);
     }
 
-    Action.Builder toAction(Item<?> item) {
-        return fields.toBuilder().setBucket(item.bucket()).setKey(item.key);
+    /** For a put: whether a present key keeps its expiry, or its lack of one. {@link #withTtl} then applies only to an absent key. */
+    public ActionOptions withKeepTtl(boolean keepTtl) {
+        return new ActionOptions(fields.toBuilder().setKeepTtl(keepTtl).build(), true);
+    }
+
+    Action.Builder toAction() {
+        return fields.toBuilder();
     }
 }

@@ -83,6 +83,10 @@ public final class Bucket<T> {
         return shape.bucket();
     }
 
+    ValueShape<T> shape() {
+        return shape;
+    }
+
     /**
      * This bucket, with a check before each get, query, put, delete, update and increment: the call fails with {@code WRONG_BUCKET_TYPE}, and is not sent, unless the
      * client knows the bucket as linearizable. Use it where another type would accept your conditions, but not check them atomically.
@@ -91,7 +95,7 @@ public final class Bucket<T> {
         return new Bucket<>(engine, new ValueShape<>(name(), shape.codec(), shape.resolver(), TypeDemand.LINEARIZABLE));
     }
 
-    /** A key of this bucket, for {@link QuorateClient#transaction} and {@link QuorateClient#transactGet}. It sends nothing. */
+    /** A key of this bucket, for {@link QuorateClient#transact}, {@link QuorateClient#transaction} and {@link QuorateClient#transactGet}. It sends nothing. */
     public Item<T> item(String key) {
         return new Item<>(shape, ByteString.copyFrom(utf8(key)));
     }

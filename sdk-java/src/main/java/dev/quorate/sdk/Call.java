@@ -177,6 +177,12 @@ abstract class Call<A> implements Runnable {
         return false;
     }
 
+    /** Why a cluster of this level must not get the call, although it serves others; null if it may. */
+    @Nullable
+    String missingFeature(int level) {
+        return null;
+    }
+
     /** Whether a topology that is out of date would cost more than a hop. */
     boolean needsPresentTopology() {
         return placement == null ? callKind().isWrite() || demand != null : unmetDemand() != null;

@@ -1,11 +1,14 @@
 package dev.quorate.sdk;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the program gets for a call. Nothing inside the client depends on it, so that the program may cancel, complete or time it out as it
@@ -49,6 +52,27 @@ final class CallFuture<A> extends CompletableFuture<A> {
             }
         });
         return copy;
+    }
+
+    /** As {@link #copyOf}, with what the function makes of an error of the client. */
+    static <A> CompletableFuture<A> failingAs(
+            CompletableFuture<A> original, UnaryOperator<QuorateException> changed, Engine engine) {
+        CallFuture<A> copy = new CallFuture<>(engine);
+        var unused = original.whenComplete((answer, failure) -> {
+            if (failure == null) {
+                copy.complete(answer);
+            } else {
+                copy.completeExceptionally(failure instanceof QuorateException known ? changed.apply(known) : failure);
+            }
+        });
+        return copy;
+    }
+
+    /** Of a future that is done; null if it has succeeded. */
+    static @Nullable Throwable failureOf(CompletableFuture<?> done) {
+        return done.handle((answer, failure) -> Optional.ofNullable(failure).map(CallFuture::unwrapped))
+                .join()
+                .orElse(null);
     }
 
     static Throwable unwrapped(Throwable failure) {

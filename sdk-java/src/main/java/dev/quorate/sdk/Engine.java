@@ -164,6 +164,22 @@ final class Engine implements Cluster.Listener {
         loop.schedule(task, delayNanos);
     }
 
+    /** Completes on the loop after the delay, or fails then if the client has been closed. */
+    CompletableFuture<Boolean> after(long delayNanos) {
+        CompletableFuture<Boolean> due = new CompletableFuture<>();
+        // The loop's own timers end with it, and would leave the future open for ever.
+        time().scheduleOffLoop(
+                        () -> {
+                            try {
+                                loop.execute(() -> due.complete(true));
+                            } catch (RejectedExecutionException closedLoop) {
+                                due.completeExceptionally(clientClosed(false));
+                            }
+                        },
+                        delayNanos);
+        return due;
+    }
+
     boolean isLoopThread() {
         return loop.isCurrentThread();
     }
@@ -323,7 +339,7 @@ final class Engine implements Cluster.Listener {
             fail(call, call.refusal(QuorateException.Reason.QUORUM_INVALID, objection));
             return;
         }
-        String missingLevel = TopologyCheck.missingLevel(known);
+        String missingLevel = TopologyCheck.missingLevel(known, call);
         if (missingLevel != null && call.topologyRefreshed) {
             fail(call, call.refusal(QuorateException.Reason.NOT_BUILT, missingLevel));
             return;

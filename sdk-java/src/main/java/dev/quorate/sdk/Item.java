@@ -1,5 +1,7 @@
 package dev.quorate.sdk;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,14 @@ public final class Item<T> {
     Item(ValueShape<T> shape, ByteString key) {
         this.shape = shape;
         this.key = key;
+    }
+
+    static <T> Item<T> of(Bucket<T> bucket, String key) {
+        return requireNonNull(bucket, "bucket").item(key);
+    }
+
+    ByteString encode(T value) {
+        return ByteString.copyFrom(shape.encode(requireNonNull(value, "value")));
     }
 
     public String bucket() {

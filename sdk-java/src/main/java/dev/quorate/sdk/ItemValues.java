@@ -2,17 +2,19 @@ package dev.quorate.sdk;
 
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.sdk.routing.BucketType;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** What several keys held at one moment; see {@link QuorateClient#transactGet}. Thread-safe. */
 public final class ItemValues {
-    private final List<Item<?>> items;
-    private final List<GetResponse> responses;
+    private final Map<Item<?>, GetResponse> responses = new HashMap<>();
 
     ItemValues(List<Item<?>> items, List<GetResponse> responses) {
-        this.items = items;
-        this.responses = responses;
+        for (int index = 0; index < items.size(); index++) {
+            this.responses.put(items.get(index), responses.get(index));
+        }
     }
 
     /**
@@ -21,10 +23,11 @@ public final class ItemValues {
      * @throws IllegalArgumentException if the item was not read
      */
     public <T> Versioned<T> get(Item<T> item) {
-        int index = items.indexOf(Objects.requireNonNull(item, "item"));
-        if (index < 0) {
-            throw new IllegalArgumentException(item + " is not among the " + items.size() + " items that were read");
+        GetResponse response = responses.get(Objects.requireNonNull(item, "item"));
+        if (response == null) {
+            throw new IllegalArgumentException(
+                    item + " is not among the " + responses.size() + " items that were read");
         }
-        return Versioned.read(item.shape, item.key, responses.get(index), BucketType.LINEARIZABLE);
+        return Versioned.read(item.shape, item.key, response, BucketType.LINEARIZABLE);
     }
 }

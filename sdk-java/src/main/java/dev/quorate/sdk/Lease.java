@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * closed. Time in which the machine is suspended counts. Thread-safe.
  *
  * <p>A program may be suspended just after {@link #isHeld()} was true. So pass {@link #fence()} to whatever the lease protects, and let that refuse a lower
- * number than it has seen.
+ * number than it has seen. Keys of the same cluster need only {@link Transaction#whileHeld}.
  *
  * <pre>{@code
  * try (Lease lease = client.bucket("locks").lease("nightly", Duration.ofSeconds(30))) {
@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Lease implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+    private static final String TAKEN = "its key was deleted or has another holder";
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Timers stand still while the machine is suspended, so none runs for longer without a look at the clocks. */
@@ -154,6 +155,23 @@ public final class Lease implements AutoCloseable {
         }
     }
 
+    Item<?> item() {
+        return key.item();
+    }
+
+    /** The condition under which its key belongs to this holder. Renewals change the version, but not the value. */
+    ActionOptions ownership() {
+        return key.ownership();
+    }
+
+    /** A transaction has found another value in the key, or none. Returns how the lease has ended. */
+    synchronized String refused() {
+        if (isHeld()) {
+            lose(TAKEN);
+        }
+        return String.valueOf(ended().getMessage());
+    }
+
     /** Gives false if the lease has ended. */
     private CompletableFuture<Boolean> renewal() {
         return isHeld()
@@ -179,7 +197,7 @@ public final class Lease implements AutoCloseable {
     private synchronized void renewalEnded(@Nullable Boolean renewed, @Nullable Throwable failure) {
         renewalFailure = failure instanceof CompletionException ? failure.getCause() : failure;
         if (Boolean.FALSE.equals(renewed) && isHeld()) {
-            lose("its key was deleted or has another holder");
+            lose(TAKEN);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import com.google.protobuf.ByteString;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -76,6 +77,14 @@ final class LeaseKey {
 
     String bucket() {
         return shape.bucket();
+    }
+
+    Item<byte[]> item() {
+        return new Item<>(shape, ByteString.copyFrom(key));
+    }
+
+    ActionOptions ownership() {
+        return ActionOptions.ifValue(ownValue);
     }
 
     /** For requests that begin now. */

@@ -54,7 +54,7 @@ public final class Partition<T> {
         return key(sortKey, ReadOptions.DEFAULT);
     }
 
-    /** A key of this partition, for {@link QuorateClient#transaction} and {@link QuorateClient#transactGet}. It blocks only while the client does not know the bucket yet. */
+    /** A key of this partition, for {@link QuorateClient#transact}, {@link QuorateClient#transaction} and {@link QuorateClient#transactGet}. It blocks only while the client does not know the bucket yet. */
     public Item<T> item(long sortKey) {
         return item(SortKey.of(sortKey));
     }
@@ -169,14 +169,14 @@ public final class Partition<T> {
                 limit);
     }
 
-    /** Counts the keys by listing them, which takes a request for each thousand. */
+    /** Has the nodes count the keys. Like a query, the count is no snapshot. */
     public long count() {
         return count(PartitionOptions.DEFAULT);
     }
 
     public long count(PartitionOptions options) {
-        return query(requireNonNull(options, "options").withKeysOnly(true)).stream()
-                .count();
+        PartitionOptions counting = requireNonNull(options, "options").counting();
+        return counting.open(bucket, keys.await(options.timeout())).count();
     }
 
     /** Deletes the numbers below this one. */
@@ -284,11 +284,9 @@ public final class Partition<T> {
     }
 
     public CompletableFuture<Long> countAsync(PartitionOptions options) {
-        PartitionOptions listing = requireNonNull(options, "options").withKeysOnly(true);
-        AtomicLong count = new AtomicLong();
+        PartitionOptions counting = requireNonNull(options, "options").counting();
         return keys.then(
-                options.timeout(),
-                found -> listing.open(bucket, found).forEachEntry(entry -> count.incrementAndGet(), count::get));
+                options.timeout(), found -> counting.open(bucket, found).countAsync());
     }
 
     public CompletableFuture<Long> deleteBeforeAsync(SortKey sortKey, WriteOptions options) {

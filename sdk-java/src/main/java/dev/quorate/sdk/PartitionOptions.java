@@ -107,6 +107,10 @@ public final class PartitionOptions {
         return new PartitionOptions(query, prefix, start, end, last);
     }
 
+    PartitionOptions counting() {
+        return with(query.counting());
+    }
+
     <T> Query<T> open(Bucket<T> bucket, PartitionKeys keys) {
         QueryOptions whole = start == null ? query : query.withStart(keys.key(start));
         whole = end == null ? whole : whole.withEnd(keys.key(end));

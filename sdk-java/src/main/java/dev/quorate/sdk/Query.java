@@ -102,6 +102,23 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
         return forEachEntry(entries::add, () -> Collections.unmodifiableList(entries));
     }
 
+    /** For {@link QueryOptions#counting}. */
+    long count() {
+        while (advance()) {
+            page = Collections.emptyIterator();
+        }
+        return counted();
+    }
+
+    CompletableFuture<Long> countAsync() {
+        return forEachEntry(entry -> {}, this::counted);
+    }
+
+    /** The last count of a node may go beyond the limit. */
+    private long counted() {
+        return options.limit() - Math.max(0, wanted);
+    }
+
     <A> CompletableFuture<A> forEachEntry(Consumer<ScanEntry<T>> action, Supplier<A> answer) {
         return forEachPage(
                 entries -> {
@@ -168,7 +185,7 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
     private void turnTo(QueryResponse response) {
         separator = EntryKey.separatorIn(engine.ring(), shape.bucket());
         page = response.getEntriesList().iterator();
-        wanted -= response.getEntriesCount();
+        wanted -= response.getCount() + response.getEntriesCount();
         after = wanted <= 0 || response.getResumeAfter().isEmpty() ? null : response.getResumeAfter();
     }
 

@@ -105,6 +105,11 @@ public final class QueryOptions {
         return new QueryOptions(request, limit, timeout);
     }
 
+    /** Nodes of 1.4.0 list the keys all the same. A node that counts ignores the limit, so a limit of one page is reached sooner by listing. */
+    QueryOptions counting() {
+        return with(request.toBuilder().setKeysOnly(true).setCountOnly(limit > Options.LARGEST_PAGE));
+    }
+
     QueryRequest request(String bucket, ByteString prefix, ByteString after, long wanted) {
         return request.toBuilder()
                 .setBucket(bucket)

@@ -21,6 +21,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,29 +80,64 @@ public final class QuorateClient implements AutoCloseable {
         return new MergedBucket<>(engine, checkName(name), requireNonNull(type, "type"), writer);
     }
 
+    /** As {@link #transact(Function, Duration)}, with the client's timeout. */
+    public <R extends @Nullable Object> R transact(Function<TransactionScope, R> function) {
+        return transact(function, null);
+    }
+
+    /**
+     * Runs the function on this thread, commits its changes of keys in linearizable buckets at one moment, and returns its result. If a key that it has read has
+     * changed by then, nothing is written, and it runs again after a pause. So it must have no other effects.
+     *
+     * <p>A run that is repeated may have seen keys of different moments. If the function throws, its changes are dropped, and its exception passes only if its
+     * reads were of one moment. Errors of this client pass at once.
+     *
+     * <pre>{@code
+     * boolean placed = client.transact(tx -> {
+     *     if (tx.get(orders, orderId).isPresent()) {
+     *         return false;
+     *     }
+     *     tx.put(orders, orderId, cart);
+     *     tx.increment(stock, sku, -2, ActionOptions.atLeast(0));
+     *     return true;
+     * });
+     * }</pre>
+     *
+     * @param timeout of all runs together; null for the client's
+     * @throws QuorateException with {@code OVERLOADED} and the busy {@link QuorateException#key()} if no time is left for another run, and as {@link
+     *     Transaction#commit} does. The function never runs again after an unknown outcome
+     */
+    public <R extends @Nullable Object> R transact(Function<TransactionScope, R> function, @Nullable Duration timeout) {
+        return new TransactionRounds(engine, timeout).run(requireNonNull(function, "function"));
+    }
+
+    /**
+     * As {@link #transact(Function, Duration)}, for a function that reads with {@link TransactionScope#getAsync(Item)}. Its later runs begin on the client's
+     * event loop, so it must not block. After the future is cancelled, no run and no commit begins.
+     */
+    public <R extends @Nullable Object> CompletableFuture<R> transactAsync(
+            Function<TransactionScope, ? extends CompletionStage<R>> function, @Nullable Duration timeout) {
+        return new TransactionRounds(engine, timeout).start(requireNonNull(function, "function"));
+    }
+
     /** Begins a list of actions on keys of linearizable buckets, which {@link Transaction#commit} applies all at one moment, or not at all. */
     public Transaction transaction() {
         return new Transaction(engine);
     }
 
-    /** Reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much as a write. */
+    /** Reads up to 1,024 keys of linearizable buckets as of one moment. Without items, nothing is sent. */
     public ItemValues transactGet(Item<?>... items) {
         return transactGet(List.of(requireNonNull(items, "items")), null);
     }
 
     /** @param timeout null for the client's */
     public ItemValues transactGet(List<? extends Item<?>> items, @Nullable Duration timeout) {
-        Waiting waiting = new Waiting(engine);
-        waiting.refuseLoopThread();
-        return waiting.await(
-                TransactGetCall.start(engine, List.copyOf(requireNonNull(items, "items")), timeout, true),
-                timeout,
-                false);
+        return TransactGetCall.read(engine, List.copyOf(requireNonNull(items, "items")), timeout);
     }
 
     /** @param timeout null for the client's */
     public CompletableFuture<ItemValues> transactGetAsync(List<? extends Item<?>> items, @Nullable Duration timeout) {
-        return TransactGetCall.start(engine, List.copyOf(requireNonNull(items, "items")), timeout, false);
+        return TransactGetCall.readAsync(engine, List.copyOf(requireNonNull(items, "items")), timeout);
     }
 
     /** Below this bound the nodes decide; a name as long as a message would end the stream, and all calls on it. */

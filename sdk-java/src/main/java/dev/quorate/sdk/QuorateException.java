@@ -6,6 +6,7 @@ import dev.quorate.sdk.attempts.Failure;
 import dev.quorate.sdk.attempts.RetryPolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
         NODE_STARTING,
         /**
          * A node has no time or memory for the call, or this client has too many calls in flight ({@code details()} has {@code
-         * where=client}). Written: no. Retry: yes.
+         * where=client}), or other writers overtook each run of a transaction's function. Written: no. Retry: yes.
          */
         OVERLOADED,
         /** No bucket has this name. Written: no. Retry: no. */
@@ -46,7 +47,7 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
         TOO_MANY_SIBLINGS,
         /** The context is damaged, or belongs to another key, bucket or cluster. Written: no. Retry: no. */
         CONTEXT_INVALID,
-        /** {@code ifAbsent} or {@code ifCurrent} was set, and the key has a value that the writer has not read. Written: no. Retry: no. */
+        /** {@code ifAbsent} or {@code ifCurrent} was set, and the key has a value that the writer has not read. Or a condition of a transaction did not hold. Written: no. Retry: no. */
         PRECONDITION_FAILED,
         /** R, W, PR or PW cannot be met by this bucket, or contradict each other. Written: no. Retry: no. */
         QUORUM_INVALID,
@@ -129,6 +130,8 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
     @SuppressWarnings("serial")
     private final Map<String, String> details;
 
+    private final TransactionFacts transaction;
+
     QuorateException(
             Reason reason,
             String summary,
@@ -143,15 +146,22 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
         this.outcomeUnknown = outcomeUnknown;
         this.attempts = List.copyOf(attempts);
         this.details = Map.copyOf(details);
+        this.transaction = TransactionFacts.NONE;
     }
 
-    private QuorateException(QuorateException original) {
-        super(original.getMessage(), original.getCause());
+    /** The same failure, told more fully. */
+    QuorateException(
+            QuorateException original,
+            @Nullable String message,
+            Map<String, String> details,
+            TransactionFacts transaction) {
+        super(message, original.getCause());
         this.reason = original.reason;
         this.retryable = original.retryable;
         this.outcomeUnknown = original.outcomeUnknown;
         this.attempts = original.attempts;
-        this.details = original.details;
+        this.details = Map.copyOf(details);
+        this.transaction = transaction;
     }
 
     /** An error for a program's tests. It is retryable if its reason is. */
@@ -164,7 +174,7 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
 
     /** For another call with the same outcome, whose thread gives it a stack trace of its own. */
     QuorateException copy() {
-        return new QuorateException(this);
+        return new QuorateException(this, getMessage(), details, transaction);
     }
 
     static QuorateException local(Reason reason, String summary, @Nullable Throwable cause) {
@@ -220,6 +230,24 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
     /** Numbers and names from the node, such as {@code required}, {@code alive}, {@code written} or {@code replicas}. */
     public Map<String, String> details() {
         return details;
+    }
+
+    /** Each action of a transaction whose condition did not hold, by index. It is empty for other failures. At cluster level 11, it has only one of them. */
+    public List<FailedAction> failed() {
+        return transaction.failed();
+    }
+
+    /** The key of the action that has made a transaction or an atomic read fail, decoded as UTF-8. It is empty if no action is the cause, and for other calls. */
+    public Optional<String> key() {
+        return Optional.ofNullable(transaction.key());
+    }
+
+    /**
+     * The id of a commit that has failed, also if the client has drawn it. After an unknown outcome, commit the same actions with {@link
+     * Transaction#requestId} within five minutes: they then take effect once. It is empty for other calls.
+     */
+    public Optional<String> requestId() {
+        return Optional.ofNullable(transaction.requestId());
     }
 
     static Reason reasonOf(Failure failure) {

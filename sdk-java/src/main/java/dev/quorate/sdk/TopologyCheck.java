@@ -40,6 +40,12 @@ final class TopologyCheck {
                         + " on all nodes, and run 'kvctl cluster upgrade'";
     }
 
+    /** Why this call must not be sent under this ring; null if it may. */
+    static @Nullable String missingLevel(Ring known, Call<?> call) {
+        String forAll = missingLevel(known);
+        return forAll != null ? forAll : call.missingFeature(known.level());
+    }
+
     /** @param node is asked unless a request is under way */
     void refreshFor(Call<?> call, Node node) {
         call.stage = Call.Stage.REFRESH;

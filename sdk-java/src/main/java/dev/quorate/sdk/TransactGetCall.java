@@ -6,6 +6,7 @@ import dev.quorate.proto.kv.v1.TransactGetResponse;
 import dev.quorate.sdk.transport.Exchange.RequestKind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +22,31 @@ final class TransactGetCall extends TransactionCall<ItemValues> {
         this.request = request;
     }
 
-    static CompletableFuture<ItemValues> start(
+    static ItemValues read(Engine engine, List<Item<?>> items, @Nullable Duration timeout) {
+        Waiting waiting = new Waiting(engine);
+        waiting.refuseLoopThread();
+        try {
+            return waiting.await(start(engine, items, timeout, true), timeout, false);
+        } catch (QuorateException failure) {
+            throw errorsOf(items).complete(failure);
+        }
+    }
+
+    static CompletableFuture<ItemValues> readAsync(Engine engine, List<Item<?>> items, @Nullable Duration timeout) {
+        return CallFuture.failingAs(start(engine, items, timeout, false), errorsOf(items)::complete, engine);
+    }
+
+    private static TransactionErrors errorsOf(List<Item<?>> items) {
+        return new TransactionErrors(items, Map.of(), null);
+    }
+
+    private static CompletableFuture<ItemValues> start(
             Engine engine, List<Item<?>> items, @Nullable Duration timeout, boolean wait) {
         Options.checkTimeout(timeout);
         TransactGetRequest.Builder request = TransactGetRequest.newBuilder();
         items.forEach(item -> request.addItemsBuilder().setBucket(item.bucket()).setKey(item.key));
         return items.isEmpty()
-                ? refuseEmpty()
+                ? CompletableFuture.completedFuture(new ItemValues(items, List.of()))
                 : new TransactGetCall(engine, items, request.build(), timeout).submit(wait);
     }
 

@@ -7,14 +7,17 @@ import dev.quorate.sdk.transport.Exchange.RequestKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The commit of a {@link Transaction}. All attempts have the same request id. */
 final class TransactWriteCall extends TransactionCall<List<ActionResult>> {
+    /** It has {@code if_value}, the bounds and {@code keep_ttl}. An earlier node would ignore them, and write. */
+    static final int LEVEL_OF_VALUE_CONDITIONS = 12;
+
     private final TransactWriteRequest request;
 
-    private TransactWriteCall(Engine engine, TransactWriteRequest request, @Nullable Duration timeout) {
+    /** @param request has an id and at least one action */
+    TransactWriteCall(Engine engine, TransactWriteRequest request, @Nullable Duration timeout) {
         super(
                 engine,
                 request.getActions(0).getBucket(),
@@ -22,16 +25,19 @@ final class TransactWriteCall extends TransactionCall<List<ActionResult>> {
                 request.getActionsList(),
                 timeout,
                 engine.nanos());
-        this.request = request.getRequestId().isEmpty()
-                ? request.toBuilder().setRequestId(engine.newRequestId()).build()
-                : request;
+        this.request = request;
     }
 
-    static CompletableFuture<List<ActionResult>> start(
-            Engine engine, TransactWriteRequest request, @Nullable Duration timeout, boolean wait) {
-        return request.getActionsCount() == 0
-                ? refuseEmpty()
-                : new TransactWriteCall(engine, request, timeout).submit(wait);
+    @Override
+    @Nullable
+    String missingFeature(int level) {
+        return level >= LEVEL_OF_VALUE_CONDITIONS
+                        || request.getActionsList().stream()
+                                .noneMatch(each ->
+                                        each.hasIfValue() || each.hasAtLeast() || each.hasAtMost() || each.getKeepTtl())
+                ? null
+                : "the cluster has level %s, and ifValue, whileHeld, atLeast, atMost and keepTtl in a transaction need level %s; nothing was sent. Upgrade all nodes, and run 'kvctl cluster upgrade'"
+                        .formatted(level, LEVEL_OF_VALUE_CONDITIONS);
     }
 
     @Override

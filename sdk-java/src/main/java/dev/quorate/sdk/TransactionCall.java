@@ -31,13 +31,6 @@ abstract class TransactionCall<A> extends Call<A> {
         this.parts = parts;
     }
 
-    static <A> CompletableFuture<A> refuseEmpty() {
-        return CompletableFuture.failedFuture(QuorateException.local(
-                QuorateException.Reason.REQUEST_INVALID,
-                "a transaction has 1 to 128 keys, not 0; nothing was sent",
-                null));
-    }
-
     /** A call that cannot be sent gives a failed future. */
     final CompletableFuture<A> submit(boolean wait) {
         try {

@@ -9,6 +9,7 @@ enum TypeDemand {
     UPDATE("an update", BucketType.LINEARIZABLE),
     MEMBERS("listing members", BucketType.SET),
     LEASE("a lease", BucketType.LINEARIZABLE),
+    TRANSACTION("a transaction", BucketType.LINEARIZABLE),
     LINEARIZABLE("a call that must be linearizable", BucketType.LINEARIZABLE);
 
     private final String call;

@@ -12,7 +12,7 @@ final class Utf8 {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static void check(String name, String text) {
+    static void check(String name, String text) {
         int index = 0;
         while (index < text.length()) {
             int codePoint = text.codePointAt(index);

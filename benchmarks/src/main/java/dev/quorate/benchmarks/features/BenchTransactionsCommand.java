@@ -58,7 +58,9 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
     /** Ten of them fit into the usual timeout. */
     private static final long MAX_ROUND_TRIP_MILLIS = 200;
 
+    /** What 1.4.0 and etcd allow. */
     private static final int MAX_SIZE = 128;
+
     private static final int NODES = 3;
     private static final String BUCKET = "accounts";
     private static final byte[] VALUE = LoadOptions.value(100);

@@ -40,11 +40,18 @@ record Backup(Path folder, Manifest manifest) {
     /** For full backups and increments. A kvctl without separators refuses it, and does not restore buckets that cannot be queried. */
     private static final String GROUPED_FORMAT = "quorate.backup.v4";
 
+    /** It holds whole transactions. An earlier kvctl refuses it, and does not restore the entries that later scans have superseded. */
+    private static final String WHOLE_FORMAT = "quorate.backup.v5";
+
     static final String MANIFEST = "backup.json";
 
     private static final int PROBLEMS_NAMED = 20;
 
-    static String formatFor(Collection<Bucket> buckets, boolean increment) {
+    /** @param whole whether it ends at a moment without a part of a transaction */
+    static String formatFor(Collection<Bucket> buckets, boolean increment, boolean whole) {
+        if (whole && buckets.stream().anyMatch(Backup::isLinearizable)) {
+            return WHOLE_FORMAT;
+        }
         if (buckets.stream().anyMatch(bucket -> !bucket.getSeparator().isEmpty())) {
             return GROUPED_FORMAT;
         }
@@ -56,8 +63,17 @@ record Backup(Path folder, Manifest manifest) {
                 : TYPED_FORMAT;
     }
 
+    static boolean isLinearizable(Bucket bucket) {
+        return TypeName.of(bucket.getType()) == TypeName.linearizable;
+    }
+
+    boolean holdsWholeTransactions() {
+        return manifest.getFormat().equals(WHOLE_FORMAT);
+    }
+
     static boolean isKnownFormat(String format) {
-        return List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT, GROUPED_FORMAT).contains(format);
+        return List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT, GROUPED_FORMAT, WHOLE_FORMAT)
+                .contains(format);
     }
 
     /** Reads the manifest only. */
@@ -88,7 +104,7 @@ record Backup(Path folder, Manifest manifest) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
                     "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT + " to "
-                            + GROUPED_FORMAT,
+                            + WHOLE_FORMAT,
                     "use kvctl " + manifest.getRelease() + " or newer");
         }
         for (Part part : manifest.getPartsList()) {
@@ -131,17 +147,34 @@ record Backup(Path folder, Manifest manifest) {
                 "nothing was written. Fetch these files again from another copy, or use another backup");
     }
 
+    /** Without the entries that later scans have superseded. */
     static SortedMap<String, Long> keysByBucket(List<Part> parts) {
         SortedMap<String, Long> keys = new TreeMap<>();
-        parts.forEach(part ->
-                part.getCountsList().forEach(count -> keys.merge(count.getBucket(), count.getKeys(), Long::sum)));
+        for (Part part : parts) {
+            part.getCountsList().stream()
+                    .filter(count -> !part.getSupersededBucketsList().contains(count.getBucket()))
+                    .forEach(count -> keys.merge(count.getBucket(), count.getKeys(), Long::sum));
+        }
         return keys;
     }
 
+    /** The entries of each bucket: its changes in an incremental one, and else what its scans have read. */
+    SortedMap<String, Long> keysByBucket() {
+        SortedMap<String, Long> keys = keysByBucket(manifest.getPartsList());
+        changesAfterScans().forEach((bucket, changes) -> keys.merge(bucket, -changes, Long::sum));
+        return keys;
+    }
+
+    /** Of the buckets that it has in full. */
+    SortedMap<String, Long> changesAfterScans() {
+        SortedMap<String, Long> changes = keysByBucket(
+                manifest.getPartsList().stream().filter(PartNames::holdsChanges).toList());
+        incrementalBuckets(manifest).forEach(changes::remove);
+        return changes;
+    }
+
     long keys() {
-        return keysByBucket(manifest.getPartsList()).values().stream()
-                .mapToLong(Long::longValue)
-                .sum();
+        return keysByBucket().values().stream().mapToLong(Long::longValue).sum();
     }
 
     long fileBytes() {
@@ -211,7 +244,7 @@ record Backup(Path folder, Manifest manifest) {
         json.addProperty("partialKeys", partialKeys());
         json.addProperty("fileBytes", fileBytes());
         json.addProperty("users", manifest.getUsersCount());
-        SortedMap<String, Long> buckets = keysByBucket(manifest.getPartsList());
+        SortedMap<String, Long> buckets = keysByBucket();
         manifest.getBucketsList().forEach(bucket -> buckets.putIfAbsent(bucket.getName(), 0L));
         json.add("buckets", Json.numbers(buckets));
         json.add("omittedBuckets", Json.strings(manifest.getOmittedBucketsList()));

@@ -96,8 +96,7 @@ record BackupChain(List<Backup> backups) {
                             .map(part -> new Piece(
                                     backup,
                                     part,
-                                    part.getCountsList().stream()
-                                            .map(Part.Count::getBucket)
+                                    Backup.keysByBucket(List.of(part)).keySet().stream()
                                             .filter(needed::contains)
                                             .collect(Collectors.toSet())))
                             .filter(piece -> !piece.buckets().isEmpty())

@@ -1,9 +1,11 @@
 package dev.quorate.cli.backup;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.quorate.cli.bulk.TornTransactions;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -16,11 +18,13 @@ import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -37,15 +41,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Scans all buckets, several ranges of hashes at a time, into the parts of an {@link UnfinishedBackup}. An increment reads the feeds first, and scans the rest. */
+/** Scans all buckets, several ranges of hashes at a time, into the parts of an {@link UnfinishedBackup}. An increment reads the feeds first, and scans the rest. {@link BackupEnd} then completes the transactions. */
 @Command(
         name = "create",
         description = "Write all keys, buckets and users into a folder.",
         footer = {
             "",
             "Each key is read once, from R owners, with all its siblings and their expiry. Different keys are read at"
-                    + " different moments. The right 'read *' is enough for the keys; users and most settings of buckets need an"
-                    + " administrator. If the command stops early, the same command continues. Exits with 9 if siblings of a key are missing.",
+                    + " different moments, but the backup holds each transaction wholly or not at all. For that it may pause"
+                    + " transactions at its end, usually for less than a second. The right 'read *' is enough for the keys; users and most settings of buckets need an"
+                    + " administrator. If the command stops early, the same command continues. Exits with 9 if siblings of a key are missing, if it cannot get whole transactions,"
+                    + " or if an administrator does not reach the admin addresses.",
             "",
             "With --since, it saves only the changes of each bucket that has a change feed, and the other buckets in full.",
             "",
@@ -55,6 +61,8 @@ import picocli.CommandLine.Parameters;
             "  kvctl backup create /backup/saturday --since /backup/friday"
         })
 final class BackupCreateCommand extends KvctlCommand {
+    private static final long MIN_PASS_MILLIS = 60_000;
+
     @Parameters(paramLabel = "FOLDER", description = "A new or empty folder, or that of an unfinished backup.")
     private Path named;
 
@@ -85,6 +93,10 @@ final class BackupCreateCommand extends KvctlCommand {
     @Option(names = "--part-bytes", hidden = true)
     private long partBytes = 64 << 20;
 
+    /** The longest pass over a feed. Default: as long as the scans took, and at least {@link #MIN_PASS_MILLIS}. */
+    @Option(names = "--pass-millis", hidden = true)
+    private @Nullable Long passMillis;
+
     @Mixin
     private BucketSelection selection;
 
@@ -92,6 +104,9 @@ final class BackupCreateCommand extends KvctlCommand {
     private Pace pace;
 
     private final AtomicLong keys = new AtomicLong();
+
+    /** Whether the nodes count locks, so that the backup can hold whole transactions. */
+    private boolean whole;
 
     @Override
     protected ExitCode run() throws InterruptedException {
@@ -105,9 +120,13 @@ final class BackupCreateCommand extends KvctlCommand {
                 since == null ? null : Backup.open(terminal().workingDirectory().resolve(since));
         ZstdLibrary.load(terminal());
         List<Endpoint> endpoints = Endpoint.of(options());
-        Manifest fresh = describe(endpoints, parent);
+        Timestamp start = now();
+        GetTopologyResponse cluster = cluster(endpoints);
+        whole = Levels.countLocks(cluster.getTopology());
+        Manifest fresh = describe(start, cluster.getTopology(), endpoints, parent);
         Backup backup;
-        try (UnfinishedBackup unfinished = UnfinishedBackup.open(folder, fresh)) {
+        List<String> torn;
+        try (UnfinishedBackup unfinished = UnfinishedBackup.open(folder, fresh, firstCounts(fresh, endpoints))) {
             Backup before = unfinished.soFar();
             BucketSelection.requireSame(before.manifest(), fresh);
             keys.set(before.keys());
@@ -116,29 +135,20 @@ final class BackupCreateCommand extends KvctlCommand {
                         + Quantities.count(before.keys(), "key"));
             }
             requireSameBuckets(before.manifest(), fresh.getBucketsList());
-            Catalog atEnd;
-            try {
-                workers.run(
-                        unfinished.openFeeds(),
-                        () -> "so far: " + Quantities.count(keys.get(), "change") + pace.remark(),
-                        feed -> {
-                            try (RotatingConnection cluster =
-                                    new RotatingConnection(endpoints, options().timeout(), pace)) {
-                                new FeedBackup(cluster, allowMissingNodes, this::say).write(feed, unfinished, pages());
-                            }
-                        });
-                workers.run(
-                        unfinished.openRanges(),
-                        () -> "so far: " + Quantities.count(keys.get(), "key") + ", "
-                                + (HashRange.COUNT - unfinished.openRanges().size()) + " of " + HashRange.COUNT
-                                + " ranges" + pace.remark(),
-                        range -> read(range, endpoints, unfinished));
-                atEnd = pace.patiently(() -> asCompleteAsAtStart(before.manifest(), endpoints));
-            } catch (CommandFailure failure) {
-                throw new CommandFailure(failure.exitCode(), failure.text(), nextStep(failure, fresh), failure);
+            try (BackupEnd end =
+                    new BackupEnd(unfinished, () -> connect(endpoints), workers, pages(), this::changesSoFar)) {
+                Catalog atEnd;
+                try {
+                    read(unfinished, end, endpoints, workers);
+                    atEnd = pace.patiently(() -> asCompleteAsAtStart(before.manifest(), endpoints));
+                } catch (CommandFailure failure) {
+                    throw new CommandFailure(failure.exitCode(), failure.text(), nextStep(failure, fresh), failure);
+                }
+                requireSameBuckets(unfinished.soFar().manifest(), atEnd.buckets());
+                torn = droppedWithTransactions(unfinished.soFar().manifest(), atEnd);
+                backup = unfinished.finish(completed(unfinished.soFar().manifest(), atEnd));
+                end.releaseFeeds();
             }
-            requireSameBuckets(before.manifest(), atEnd.buckets());
-            backup = unfinished.finish(completed(unfinished.soFar().manifest(), atEnd));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
@@ -149,7 +159,16 @@ final class BackupCreateCommand extends KvctlCommand {
                     e);
         }
         report(backup, parent, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
-        if (backup.partialKeys() > 0) {
+        boolean lacksCatalog = cluster.getAdmin() && !backup.manifest().getByAdmin();
+        if (lacksCatalog) {
+            say("the backup has all keys, but lacks the users and settings that an admin saves: run kvctl where it"
+                    + " reaches the nodes' admin addresses, and back up again");
+        }
+        if (!torn.isEmpty()) {
+            say("the backup may hold a part of a transaction, because " + String.join(", ", torn)
+                    + " was dropped before its end: keep it for those keys, and back up again");
+        }
+        if (backup.partialKeys() > 0 || lacksCatalog || !torn.isEmpty()) {
             return ExitCode.PARTIAL;
         }
         if (metrics != null) {
@@ -158,10 +177,69 @@ final class BackupCreateCommand extends KvctlCommand {
         return ExitCode.OK;
     }
 
+    /** Nothing can tell any more what transactions wrote to these buckets during the scans. */
+    private List<String> droppedWithTransactions(Manifest begun, Catalog now) {
+        return BucketSelection.names(begun.getBucketsList().stream()
+                .filter(bucket -> whole && Backup.isLinearizable(bucket))
+                .filter(bucket -> now.buckets().stream().noneMatch(present -> present.getId() == bucket.getId()))
+                .toList());
+    }
+
+    private GetTopologyResponse cluster(List<Endpoint> endpoints) {
+        try (ClusterConnection cluster =
+                new ClusterConnection(endpoints, options().timeout())) {
+            return cluster.topologyAndCaller();
+        }
+    }
+
+    private RotatingConnection connect(List<Endpoint> endpoints) {
+        return new RotatingConnection(endpoints, options().timeout(), pace);
+    }
+
+    private ByteString firstCounts(Manifest fresh, List<Endpoint> endpoints) throws InterruptedException {
+        try (RotatingConnection cluster = connect(endpoints)) {
+            return whole
+                    ? cluster.pauseTransactions(BackupEnd.countOf(fresh).build())
+                            .getCounts()
+                    : ByteString.EMPTY;
+        }
+    }
+
+    private void read(UnfinishedBackup unfinished, BackupEnd end, List<Endpoint> endpoints, Workers workers)
+            throws IOException, InterruptedException {
+        workers.run(unfinished.openFeeds(), this::changesSoFar, feed -> {
+            try (RotatingConnection cluster = connect(endpoints)) {
+                new FeedBackup(cluster, allowMissingNodes, whole, this::say).write(feed, unfinished, pages());
+            }
+        });
+        BackupEnd.OpenScans scans = () -> workers.run(
+                unfinished.openRanges(),
+                () -> "so far: " + Quantities.count(keys.get(), "key") + ", "
+                        + (HashRange.COUNT - unfinished.openRanges().size()) + " of " + HashRange.COUNT
+                        + " ranges" + pace.remark(),
+                range -> read(range, endpoints, unfinished));
+        if (whole) {
+            end.prepare();
+            long beganNanos = System.nanoTime();
+            scans.run();
+            long scanMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+            end.reach(
+                    scans,
+                    Duration.ofMillis(Objects.requireNonNullElse(passMillis, Math.max(MIN_PASS_MILLIS, scanMillis))));
+        } else {
+            scans.run();
+        }
+    }
+
+    private String changesSoFar() {
+        return "so far: " + Quantities.count(keys.get(), "change") + pace.remark();
+    }
+
     private static String nextStep(CommandFailure failure, Manifest fresh) {
         String again = "the backup is unfinished; the same command continues it";
         return switch (failure.exitCode()) {
             case UNAVAILABLE -> again + BucketSelection.adviceWithoutANode(fresh);
+            case PARTIAL -> failure.nextStep() + "; " + again;
             case NOT_FOUND ->
                 "the backup is unfinished; if the bucket was dropped meanwhile, delete the folder, and begin again";
             default -> again;
@@ -191,19 +269,17 @@ final class BackupCreateCommand extends KvctlCommand {
         }
     }
 
-    private Manifest describe(List<Endpoint> endpoints, @Nullable Backup parent) throws InterruptedException {
-        Timestamp start = now();
-        Topology topology;
-        try (ClusterConnection cluster =
-                new ClusterConnection(endpoints, options().timeout())) {
-            topology = cluster.topology();
-        }
+    private Manifest describe(Timestamp start, Topology topology, List<Endpoint> endpoints, @Nullable Backup parent)
+            throws InterruptedException {
         if (parent != null) {
             requireParent(parent, topology);
         }
         Catalog catalog = Catalog.read(endpoints, options().timeout());
         List<Bucket> buckets = selection.of(catalog.buckets());
-        TornTransactions.note("a backup", buckets.stream().map(Bucket::getType)).ifPresent(this::say);
+        if (!whole) {
+            TornTransactions.note("a backup", buckets.stream().map(Bucket::getType))
+                    .ifPresent(this::say);
+        }
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
             if (!allReplicas && settings.getR() + settings.getW() <= bucket.getN()) {
@@ -213,7 +289,7 @@ final class BackupCreateCommand extends KvctlCommand {
             }
         }
         Manifest.Builder fresh = Manifest.newBuilder()
-                .setFormat(Backup.formatFor(buckets, parent != null))
+                .setFormat(Backup.formatFor(buckets, parent != null, whole))
                 .setId(UUID.randomUUID().toString())
                 .setRelease(
                         Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unpackaged"))
@@ -230,9 +306,8 @@ final class BackupCreateCommand extends KvctlCommand {
                     .setParentFolder(String.valueOf(parent.folder().normalize().getFileName()));
         }
 
-        try (RotatingConnection cluster =
-                new RotatingConnection(endpoints, options().timeout(), pace)) {
-            fresh.addAllFeeds(new FeedBackup(cluster, allowMissingNodes, this::say)
+        try (RotatingConnection cluster = connect(endpoints)) {
+            fresh.addAllFeeds(new FeedBackup(cluster, allowMissingNodes, whole, this::say)
                     .begin(fresh.build(), parent == null ? null : parent.manifest()));
         }
         return fresh.build();
@@ -250,10 +325,8 @@ final class BackupCreateCommand extends KvctlCommand {
 
     private void read(HashRange range, List<Endpoint> endpoints, UnfinishedBackup unfinished)
             throws IOException, InterruptedException {
-        List<ScanRequest.Builder> scans =
-                BucketSelection.scans(unfinished.soFar().manifest(), range);
-        for (ScanRequest.Builder scan : scans.subList(unfinished.finishedScans(range), scans.size())) {
-            read(range, scan.setPageToken(unfinished.pageToken(range)), endpoints, unfinished);
+        for (String bucket : unfinished.openScans(range)) {
+            read(range, range.scan(bucket).setPageToken(unfinished.pageToken(range)), endpoints, unfinished);
         }
     }
 
@@ -263,8 +336,7 @@ final class BackupCreateCommand extends KvctlCommand {
         if (allReplicas) {
             request.getOptionsBuilder().setConsistency(Consistency.CONSISTENCY_ALL);
         }
-        try (RotatingConnection cluster =
-                new RotatingConnection(endpoints, options().timeout(), pace)) {
+        try (RotatingConnection cluster = connect(endpoints)) {
             do {
                 try (PartWriter part = unfinished.nextPart(range)) {
                     do {
@@ -308,7 +380,7 @@ final class BackupCreateCommand extends KvctlCommand {
             say("warning: the backup has no users, and of the settings of buckets only N, R and W: " + now.withheld());
         }
         return begun.toBuilder()
-                .setFormat(Backup.formatFor(buckets.values(), since != null))
+                .setFormat(Backup.formatFor(buckets.values(), since != null, whole))
                 .setRingVersion(now.ringVersion())
                 .setEndTime(now())
                 .setByAdmin(now.withheld() == null)

@@ -81,7 +81,7 @@ final class BackupRestoreCommand extends KvctlCommand {
     @Option(
             names = "--resume",
             description =
-                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys with other values or expiries stay as they are, except in buckets that an increment changes; keys and siblings that were deleted come back.")
+                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys with other values or expiries stay as they are, except in buckets of which the backup has changes; keys and siblings that were deleted come back.")
     private boolean resume;
 
     @Option(names = "--keep-settings", description = "Leave the settings of buckets that exist as they are.")
@@ -116,11 +116,13 @@ final class BackupRestoreCommand extends KvctlCommand {
         try (AdminConnection admin = AdminConnection.of(endpoints, options().timeout())) {
             chooseTargets(backup.manifest(), BucketChanges.list(admin));
             targets.values().forEach(RestoreTarget::requireType);
-            TornTransactions.note(
-                            "a backup",
-                            targets.values().stream()
-                                    .map(target -> target.saved().getType()))
-                    .ifPresent(this::say);
+            if (!backup.holdsWholeTransactions()) {
+                TornTransactions.note(
+                                "a backup",
+                                targets.values().stream()
+                                        .map(target -> target.saved().getType()))
+                        .ifPresent(this::say);
+            }
             List<Piece> pieces = chain.pieces(targets.keySet());
             Set<String> changed = BackupChain.bucketsOf(pieces.stream().filter(Piece::holdsChanges));
             RestoreJournal journal = new RestoreJournal(

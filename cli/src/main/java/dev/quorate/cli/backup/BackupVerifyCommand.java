@@ -51,13 +51,17 @@ final class BackupVerifyCommand extends KvctlCommand {
     private void describe(Backup backup) {
         Manifest manifest = backup.manifest();
         List<String> incremental = Backup.incrementalBuckets(manifest);
-        Map<String, Long> keys = Backup.keysByBucket(manifest.getPartsList());
+        Map<String, Long> keys = backup.keysByBucket();
+        Map<String, Long> later = backup.changesAfterScans();
         Table table = new Table("BUCKET", "KEYS");
         manifest.getBucketsList()
                 .forEach(bucket -> table.row(
                         bucket.getName(),
                         String.format(Locale.ROOT, "%,d", keys.getOrDefault(bucket.getName(), 0L))
-                                + (incremental.contains(bucket.getName()) ? " changed" : "")));
+                                + (incremental.contains(bucket.getName()) ? " changed" : "")
+                                + (later.containsKey(bucket.getName())
+                                        ? ", then " + Quantities.count(later.get(bucket.getName()), "change")
+                                        : "")));
         print(table);
         printLine("intact: " + backup.summary() + ", "
                 + (manifest.getByAdmin() ? Quantities.count(manifest.getUsersCount(), "user") : "without users")

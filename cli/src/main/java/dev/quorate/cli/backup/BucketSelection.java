@@ -4,7 +4,6 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Manifest;
-import dev.quorate.proto.kv.v1.ScanRequest;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -45,18 +44,20 @@ final class BucketSelection {
     }
 
     /** Empty if no bucket is left out. */
-    private static List<String> chosen(Manifest manifest) {
+    static List<String> chosen(Manifest manifest) {
         return manifest.getOmittedBucketsCount() == 0 ? List.of() : names(manifest.getBucketsList());
     }
 
-    /** A scan of all buckets needs the quorum of each, so it is of no use if some are omitted, or saved as changes. */
-    static List<ScanRequest.Builder> scans(Manifest begun, HashRange range) {
+    /**
+     * The buckets to scan; an empty name stands for all. A scan of all needs the quorum of each, so it is of no use if some are omitted, or saved as
+     * changes.
+     */
+    static List<String> scans(Manifest begun) {
         List<String> incremental = Backup.incrementalBuckets(begun);
         return begun.getOmittedBucketsCount() == 0 && incremental.isEmpty()
-                ? List.of(range.scan())
+                ? List.of("")
                 : names(begun.getBucketsList()).stream()
                         .filter(name -> !incremental.contains(name))
-                        .map(name -> range.scan().clearAllBuckets().setBucket(name))
                         .toList();
     }
 

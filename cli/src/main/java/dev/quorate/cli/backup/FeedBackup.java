@@ -5,6 +5,7 @@ import dev.quorate.cli.connect.FeedFailures;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Quantities;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Feed;
 import dev.quorate.proto.backup.v1.Manifest;
@@ -13,11 +14,25 @@ import dev.quorate.proto.kv.v1.ChangesResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a backup does with change feeds over one connection: it takes their cursors before it scans, and writes the changes of an increment. */
-record FeedBackup(RotatingConnection cluster, boolean allowMissingNodes, Consumer<String> messages) {
+/**
+ * What a backup does with change feeds over one connection: it takes their cursors before it scans, and writes their changes.
+ *
+ * @param whole whether the backup has to hold whole transactions
+ */
+record FeedBackup(RotatingConnection cluster, boolean allowMissingNodes, boolean whole, Consumer<String> messages) {
+    /** How a pass over a feed has ended. */
+    enum PassEnd {
+        CAUGHT_UP,
+        /** Its time is over. The next pass goes on from there. */
+        BEHIND,
+        /** The feed no longer has all changes. */
+        EXPIRED
+    }
+
     /**
      * Where a new backup begins in the feed of each bucket that has one.
      *
@@ -77,51 +92,90 @@ record FeedBackup(RotatingConnection cluster, boolean allowMissingNodes, Consume
         }
     }
 
-    /** Writes the changes up to the present. If the feed no longer has them all, the bucket is left to the scans. */
+    /** The first cursor of a feed that this backup has just begun to hold. A node that does not know that yet is asked again. */
+    Feed heldFromNow(String bucket) throws InterruptedException {
+        ChangesRequest request =
+                ChangesRequest.newBuilder().setBucket(bucket).setWithLocks(true).build();
+        ChangesResponse first = cluster.patiently(connection -> {
+            try {
+                return connection.call(Effect.READS, stubs -> stubs.kv().changes(request));
+            } catch (CommandFailure failure) {
+                throw FeedFailures.isOff(failure)
+                        ? new CommandFailure(ExitCode.UNAVAILABLE, failure.text(), null, failure)
+                        : failure;
+            }
+        });
+        return Feed.newBuilder().setBucket(bucket).setCursor(first.getCursor()).build();
+    }
+
+    /** Writes the changes of an increment. If the feed no longer has them all, the bucket is left to the scans. */
     void write(Feed start, UnfinishedBackup unfinished, PageWriter pages) throws IOException, InterruptedException {
-        Bucket bucket = bucketOf(start, unfinished.soFar().manifest());
-        try {
-            Feed feed = start;
-            for (boolean finished = false; !finished; ) {
-                try (PartWriter part = unfinished.nextChanges(bucket)) {
-                    do {
-                        ChangesResponse page = pageAfter(feed);
-                        pages.write(page.getEntriesList(), part);
-                        feed = start.toBuilder()
-                                .setCursor(page.getCursor())
-                                .clearMissingNodes()
-                                .addAllMissingNodes(page.getMissingNodesList())
-                                .build();
-                        finished = page.getComplete() || endsWithoutNodes(page);
-                    } while (!finished && pages.hasRoom(part));
-                    unfinished.recordChanges(feed, part.finish(), finished);
-                }
-            }
-        } catch (CommandFailure failure) {
-            if (!FeedFailures.isExpired(failure) && !FeedFailures.isOff(failure)) {
-                throw failure;
-            }
+        if (catchUp(start, unfinished, pages, () -> false) == PassEnd.EXPIRED) {
+            Bucket bucket = bucketOf(start, unfinished.soFar().manifest());
             Feed fresh = fromNow(bucket);
             unfinished.saveInFull(bucket, fresh);
             sayInFull(bucket, fresh, "the cursor of the earlier backup has expired");
         }
     }
 
+    /** Writes the changes up to the present. */
+    PassEnd catchUp(Feed start, UnfinishedBackup unfinished, PageWriter pages, BooleanSupplier isLate)
+            throws IOException, InterruptedException {
+        Bucket bucket = bucketOf(start, unfinished.soFar().manifest());
+        try {
+            Feed feed = start;
+            for (boolean finished = false; !finished; ) {
+                try (PartWriter part = unfinished.nextChanges(bucket)) {
+                    do {
+                        ChangesResponse page = pageAfter(feed, bucket);
+                        pages.write(page.getEntriesList(), part);
+                        feed = start.toBuilder()
+                                .setCursor(page.getCursor())
+                                .clearMissingNodes()
+                                .addAllMissingNodes(withLocks(bucket) ? List.of() : page.getMissingNodesList())
+                                .build();
+                        finished = page.getComplete() || endsWithoutNodes(page);
+                    } while (!finished && pages.hasRoom(part) && !isLate.getAsBoolean());
+                    unfinished.recordChanges(feed, part.finish(), finished);
+                }
+                if (!finished && isLate.getAsBoolean()) {
+                    return PassEnd.BEHIND;
+                }
+            }
+            return PassEnd.CAUGHT_UP;
+        } catch (CommandFailure failure) {
+            if (!FeedFailures.isExpired(failure) && !FeedFailures.isOff(failure)) {
+                throw failure;
+            }
+            return PassEnd.EXPIRED;
+        }
+    }
+
+    private boolean withLocks(Bucket bucket) {
+        return whole && Backup.isLinearizable(bucket);
+    }
+
     /** Waits for missing nodes as long as for any other that does not answer. */
-    private ChangesResponse pageAfter(Feed feed) throws InterruptedException {
+    private ChangesResponse pageAfter(Feed feed, Bucket bucket) throws InterruptedException {
         ChangesRequest request = ChangesRequest.newBuilder()
                 .setBucket(feed.getBucket())
                 .setCursor(feed.getCursor())
+                .setWithLocks(withLocks(bucket))
                 .build();
+        int tolerated = Math.min(1, bucket.getN() / 2);
         return cluster.patiently(connection -> {
             ChangesResponse page =
                     connection.call(Effect.READS, stubs -> stubs.kv().changes(request));
-            if (endsWithoutNodes(page) && !allowMissingNodes) {
+            // Each lock and each change of a linearizable key is in the logs of a majority of its owners.
+            boolean suffices = withLocks(bucket) ? page.getMissingNodesCount() <= tolerated : allowMissingNodes;
+            if (endsWithoutNodes(page) && !suffices) {
                 throw new CommandFailure(
                         ExitCode.UNAVAILABLE,
                         "cannot read the changes of " + feed.getBucket() + " from "
                                 + String.join(", ", page.getMissingNodesList())
-                                + "; --allow-missing-nodes accepts those of the other nodes",
+                                + (withLocks(bucket)
+                                        ? "; whole transactions need all but " + Quantities.count(tolerated, "node")
+                                        : "; --allow-missing-nodes accepts those of the other nodes"),
                         null);
             }
             return page;

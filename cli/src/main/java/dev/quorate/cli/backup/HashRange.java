@@ -19,9 +19,11 @@ record HashRange(int number) {
         return Integer.toHexString(number) + "f".repeat(31);
     }
 
-    ScanRequest.Builder scan() {
+    /** @param bucket empty for all */
+    ScanRequest.Builder scan(String bucket) {
         return ScanRequest.newBuilder()
-                .setAllBuckets(true)
+                .setAllBuckets(bucket.isEmpty())
+                .setBucket(bucket)
                 .setFirstHash(ByteString.fromHex(first()))
                 .setLastHash(ByteString.fromHex(last()));
     }

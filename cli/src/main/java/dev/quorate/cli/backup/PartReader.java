@@ -69,10 +69,14 @@ final class PartReader implements AutoCloseable {
         }
         if (entry != null) {
             keys.merge(entry.getBucket(), 1L, Long::sum);
-        } else if (!keys.equals(Backup.keysByBucket(List.of(part)))) {
-            throw new IOException(file + " has the keys " + keys + " instead of " + Backup.keysByBucket(List.of(part)));
+            return entry;
         }
-        return entry;
+        Map<String, Long> listed = Backup.keysByBucket(
+                List.of(part.toBuilder().clearSupersededBuckets().build()));
+        if (!keys.equals(listed)) {
+            throw new IOException(file + " has the keys " + keys + " instead of " + listed);
+        }
+        return null;
     }
 
     @Override

@@ -18,10 +18,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -47,8 +49,8 @@ final class UnfinishedBackup implements AutoCloseable {
         this.progress = progress;
     }
 
-    /** @param fresh what a new backup begins with; one that is continued keeps its own */
-    static UnfinishedBackup open(Path folder, Manifest fresh) throws IOException {
+    /** A new backup begins with that manifest and those counts of locks. One that is continued keeps its own. */
+    static UnfinishedBackup open(Path folder, Manifest fresh, ByteString counts) throws IOException {
         DurableFiles.createPrivateFolder(folder);
         requireUnused(folder);
         FileChannel lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -59,7 +61,7 @@ final class UnfinishedBackup implements AutoCloseable {
             }
             requireUnused(folder); // the holder of the lock may have finished meanwhile
             CreateProgress progress =
-                    Files.exists(folder.resolve(PROGRESS)) ? continued(folder, fresh) : begun(folder, fresh);
+                    Files.exists(folder.resolve(PROGRESS)) ? continued(folder, fresh) : begun(folder, fresh, counts);
             deleteUnlisted(folder, progress.getManifest());
             return new UnfinishedBackup(folder, lock, progress);
         } catch (IOException | RuntimeException failed) {
@@ -85,9 +87,11 @@ final class UnfinishedBackup implements AutoCloseable {
         }
     }
 
-    private static CreateProgress begun(Path folder, Manifest fresh) throws IOException {
+    private static CreateProgress begun(Path folder, Manifest fresh, ByteString counts) throws IOException {
         CreateProgress progress = CreateProgress.newBuilder()
                 .setManifest(fresh)
+                .setFirstCounts(counts)
+                .addAllScans(BucketSelection.scans(fresh))
                 .addAllRanges(Collections.nCopies(HashRange.COUNT, CreateProgress.Range.getDefaultInstance()))
                 .build();
         DurableFiles.replace(folder.resolve(PROGRESS), CheckedJson.bytesOf(progress));
@@ -119,7 +123,12 @@ final class UnfinishedBackup implements AutoCloseable {
             for (Part part : begun.getPartsList()) {
                 PartReader.checkFile(folder, part);
             }
-            return progress;
+            // The kvctl of 1.4.0 has not listed them.
+            return progress.getScansCount() > 0
+                    ? progress
+                    : progress.toBuilder()
+                            .addAllScans(BucketSelection.scans(begun))
+                            .build();
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
@@ -162,8 +171,46 @@ final class UnfinishedBackup implements AutoCloseable {
         return progress.getRanges(range.number()).getPageToken();
     }
 
-    synchronized int finishedScans(HashRange range) {
+    /** The buckets that are left to scan in that range; an empty name stands for all. */
+    synchronized List<String> openScans(HashRange range) {
+        return progress.getScansList().subList(finishedScans(range), progress.getScansCount());
+    }
+
+    private int finishedScans(HashRange range) {
         return progress.getRanges(range.number()).getFinishedScans();
+    }
+
+    synchronized boolean hasScanned() {
+        return progress.getRangesList().stream()
+                .anyMatch(range ->
+                        range.getFinishedScans() > 0 || !range.getPageToken().isEmpty());
+    }
+
+    /** From before the first key was read; empty if the nodes did not count then. */
+    synchronized ByteString firstCounts() {
+        return progress.getFirstCounts();
+    }
+
+    synchronized List<String> heldFeeds() {
+        return progress.getHeldFeedsList();
+    }
+
+    synchronized void noteHeld(Collection<String> buckets) throws IOException {
+        save(progress.toBuilder().clearHeldFeeds().addAllHeldFeeds(buckets));
+    }
+
+    /** With the cursor after its last part; empty if the backup does not follow that bucket. */
+    synchronized Optional<Feed> feedOf(String bucket) {
+        return progress.getManifest().getFeedsList().stream()
+                .filter(feed -> feed.getBucket().equals(bucket))
+                .findFirst();
+    }
+
+    /** Call before the scans begin. */
+    synchronized void follow(Feed fresh) throws IOException {
+        CreateProgress.Builder next = withoutFeed(fresh.getBucket());
+        next.getManifestBuilder().addFeeds(fresh);
+        save(next);
     }
 
     synchronized PartWriter nextPart(HashRange range) throws IOException {
@@ -196,14 +243,14 @@ final class UnfinishedBackup implements AutoCloseable {
         if (part != null) {
             next.getManifestBuilder().addParts(part);
         }
-        if (finished) {
+        if (finished && !progress.getFinishedFeedsList().contains(after.getBucket())) {
             next.addFinishedFeeds(after.getBucket());
         }
         save(next);
     }
 
     /**
-     * Discards the bucket's changes, and adds the bucket to the scans, none of which may have begun.
+     * Discards all that was read of the bucket, and adds a scan of it. No other scan of it may be under way or still to come.
      *
      * @param fresh null if the bucket has no feed any more
      */
@@ -212,7 +259,18 @@ final class UnfinishedBackup implements AutoCloseable {
                 .collect(Collectors.partitioningBy(
                         part -> part.getName().startsWith(PartNames.seriesOfChanges(bucket))));
         CreateProgress.Builder next = withoutFeed(bucket.getName());
-        next.getManifestBuilder().clearParts().addAllParts(discarded.getOrDefault(false, List.of()));
+        next.getManifestBuilder().clearParts();
+        for (Part part : discarded.getOrDefault(false, List.of())) {
+            Part.Builder kept = part.toBuilder();
+            if (Backup.keysByBucket(List.of(part)).containsKey(bucket.getName())) {
+                kept.addSupersededBuckets(bucket.getName());
+            }
+            next.getManifestBuilder().addParts(kept);
+        }
+        if (!BucketSelection.names(next.getManifest().getBucketsList()).contains(bucket.getName())) {
+            next.getManifestBuilder().addBuckets(bucket);
+        }
+        next.addScans(bucket.getName()).getRangesBuilderList().forEach(range -> range.setDone(false));
         if (fresh != null) {
             next.getManifestBuilder().addFeeds(fresh);
         }
@@ -242,8 +300,7 @@ final class UnfinishedBackup implements AutoCloseable {
         next.getRangesBuilder(range.number())
                 .setPageToken(nextPageToken)
                 .setFinishedScans(finished)
-                .setDone(finished
-                        == BucketSelection.scans(progress.getManifest(), range).size());
+                .setDone(finished == progress.getScansCount());
         if (part != null) {
             next.getManifestBuilder().addParts(part);
         }

@@ -7,8 +7,8 @@ import dev.quorate.cli.bulk.BulkTarget;
 import dev.quorate.cli.bulk.BulkWriter;
 import dev.quorate.cli.bulk.CopyTally;
 import dev.quorate.cli.bulk.OtherValues;
+import dev.quorate.cli.bulk.QuietBuckets;
 import dev.quorate.cli.bulk.ReadBack;
-import dev.quorate.cli.bulk.TornTransactions;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
@@ -34,10 +34,11 @@ import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +57,8 @@ import picocli.CommandLine.Parameters;
                     + " miss writes that are made while it runs.",
             "",
             "If it stops early, standard error has the command that continues it. Exits with 9 if TO refused"
-                    + " some keys, or holds other values or expiries for them and --overwrite is not set.",
+                    + " some keys, or holds other values or expiries for them and --overwrite is not set. It does"
+                    + " so too if transactions write to FROM meanwhile, since TO may then hold a part of one.",
             "",
             "Examples:",
             "  kvctl bucket copy carts carts2",
@@ -66,6 +68,7 @@ import picocli.CommandLine.Parameters;
         })
 final class BucketCopyCommand extends KvctlCommand {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final String COUNTS = "--counts";
 
     @Parameters(index = "0", paramLabel = "FROM", description = "The bucket to read.")
     private String from;
@@ -136,8 +139,18 @@ final class BucketCopyCommand extends KvctlCommand {
     @Option(names = "--resume", paramLabel = "TOKEN", description = ScanPosition.RESUME)
     private @Nullable String resume;
 
+    @Option(
+            names = COUNTS,
+            paramLabel = "TOKEN",
+            description = "With --resume, for a linearizable FROM: shows whether transactions have written since the"
+                    + " first run began. That run printed it.")
+    private String firstCounts = "";
+
     @Mixin
     private BulkOptions bulk;
+
+    @Mixin
+    private QuietBuckets quiet;
 
     private final CopyTally tally = new CopyTally(this::say);
 
@@ -160,10 +173,11 @@ final class BucketCopyCommand extends KvctlCommand {
                 : Endpoint.with(
                         targetCredentials(),
                         toEndpoints.stream().map(Endpoint::parse).toList());
-        List<String> arguments = spec().root().commandLine().getParseResult().originalArgs();
+        ByteString countsOfFirstRun = countsOfFirstRun();
+        List<String> arguments = new CopyOnWriteArrayList<>(
+                spec().root().commandLine().getParseResult().originalArgs());
         Duration timeout = options().timeout();
         BulkWriter writer = new BulkWriter(ReadBack.of(allOwners));
-        long unconfirmed;
         try (RotatingConnection source = new RotatingConnection(sourceNodes, timeout, pace);
                 RotatingConnection target = new RotatingConnection(targetNodes, timeout, pace);
                 ScanPosition position =
@@ -182,6 +196,11 @@ final class BucketCopyCommand extends KvctlCommand {
                     ? WidePrefix.find(beginning, targetCluster.topology(), to::equals)
                     : WidePrefix.find(beginning, sourceCluster.topology(), from::equals);
             wide.forEach(each -> say(each.warning()));
+            ByteString counts = quiet.watch(source, sourceCluster.topology(), List.of(from), "a copy", this::say);
+            if (resume == null && !counts.isEmpty()) {
+                passOn(counts, arguments);
+            }
+            long unconfirmed;
             try {
                 copy(source, new BulkBucket(original).scanRequest().setPrefix(beginning), copier, target, position);
                 unconfirmed = writer.settle(targetNodes, timeout);
@@ -189,8 +208,32 @@ final class BucketCopyCommand extends KvctlCommand {
                 say("so far: " + tally.line("copied"));
                 throw position.withCommand(failure);
             }
+            ExitCode code = report(unconfirmed);
+            quiet.require(source, resume == null ? counts : countsOfFirstRun, to + " may hold a part of a transaction");
+            return code;
         }
-        return report(unconfirmed);
+    }
+
+    /** Without them, a continued copy cannot rule transactions out. */
+    private ByteString countsOfFirstRun() {
+        try {
+            return ByteString.copyFrom(Base64.getUrlDecoder().decode(firstCounts));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    COUNTS + " is not a valid token: " + e.getMessage(),
+                    "use the command that the earlier run printed",
+                    e);
+        }
+    }
+
+    /** Adds the counts to the command that continues this one. */
+    private static void passOn(ByteString counts, List<String> arguments) {
+        arguments.removeIf(word -> word.startsWith(COUNTS + "="));
+        int endOfOptions = arguments.indexOf("--");
+        arguments.add(
+                endOfOptions < 0 ? arguments.size() : endOfOptions,
+                COUNTS + "=" + Base64.getUrlEncoder().withoutPadding().encodeToString(counts.toByteArray()));
     }
 
     private ByteString beginning(Topology source) {
@@ -246,8 +289,6 @@ final class BucketCopyCommand extends KvctlCommand {
                 "FROM and TO are the same bucket of the same cluster; nothing was written");
         Topology.Bucket original = sourceCluster.bucket(from);
         Topology.Bucket copy = targetCluster.bucket(to);
-        TornTransactions.note("a copy", Stream.ofNullable(original).map(Topology.Bucket::getType))
-                .ifPresent(this::say);
         ByteString originalSeparator = original == null ? ByteString.EMPTY : original.getSeparator();
         ByteString wantedSeparator = separator == null
                 ? originalSeparator

@@ -1,11 +1,13 @@
 package dev.quorate.cli.bulk;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.connect.QueryCount;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.TypeName;
+import dev.quorate.cli.terminal.WidePrefix;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.QueryRequest;
@@ -16,6 +18,7 @@ import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A bucket, with strict quorums of at least a majority. So each read finds the writes before it, even if the bucket's own quorums are lower (import.md I2). */
@@ -111,6 +114,35 @@ public final class BulkBucket {
             scan(cluster, selection.prefix(), true, visitor);
             return;
         }
+        QueryRequest.Builder request = queryOfKeys(selection);
+        do {
+            QueryResponse page = cluster.query(request.build());
+            for (ScanResponse.Entry entry : page.getEntriesList()) {
+                visitor.visit(entry);
+            }
+            request.setAfter(page.getResumeAfter());
+        } while (!request.getAfter().isEmpty());
+    }
+
+    /** Adds the selected keys to {@code found}. The nodes count those of one partition key, and any others are listed. */
+    void count(RotatingConnection cluster, KeySelection selection, AtomicLong found)
+            throws IOException, InterruptedException {
+        if (selection.isRange() || hasPartitionKey(selection.prefix())) {
+            QueryCount.addTo(found, queryOfKeys(selection).build(), cluster::query);
+        } else {
+            keys(cluster, selection, entry -> found.incrementAndGet());
+        }
+    }
+
+    private boolean hasPartitionKey(ByteString prefix) {
+        Separator separator = separator();
+        return separator != null
+                && !prefix.isEmpty()
+                && !prefix.startsWith(separator.bytes())
+                && !WidePrefix.isWide(prefix, separator);
+    }
+
+    private QueryRequest.Builder queryOfKeys(KeySelection selection) {
         QueryRequest.Builder request = QueryRequest.newBuilder()
                 .setBucket(name())
                 .setPrefix(selection.prefix())
@@ -120,13 +152,7 @@ public final class BulkBucket {
         if (type != TypeName.linearizable) {
             request.setOptions(reading(bucket.getR()));
         }
-        do {
-            QueryResponse page = cluster.query(request.build());
-            for (ScanResponse.Entry entry : page.getEntriesList()) {
-                visitor.visit(entry);
-            }
-            request.setAfter(page.getResumeAfter());
-        } while (!request.getAfter().isEmpty());
+        return request;
     }
 
     private ReadOptions.Builder reading(int owners) {

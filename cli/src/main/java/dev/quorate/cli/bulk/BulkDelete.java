@@ -56,7 +56,7 @@ public final class BulkDelete {
             Progress.during(
                     terminal,
                     () -> Progress.count(found.get(), "key") + " counted, none deleted",
-                    () -> bucket.keys(cluster, selection, entry -> found.incrementAndGet()));
+                    () -> bucket.count(cluster, selection, found));
             terminal.err()
                     .println("bucket " + name + " holds " + Progress.count(found.get(), "key") + selection.words());
             if (!dryRun && found.get() > 0) {

@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
         description = "Write the keys of a bucket to a file that 'kvctl import' reads.",
         footer = {
             "",
-            "JSON Lines keeps binary keys and values, siblings, expiries, counters and sets. CSV and TSV hold one text for each key; other keys are reported, and the exit code is 9. An export is no snapshot: it may miss writes that are made while it runs.",
+            "JSON Lines keeps binary keys and values, siblings, expiries, counters and sets. CSV and TSV hold one text for each key; other keys are reported, and the exit code is 9. An export is no snapshot: it may miss writes that are made while it runs. If transactions write to a bucket meanwhile, it creates no file, and exits with 9.",
             "",
             "Examples:",
             "  kvctl export carts.jsonl.gz --bucket carts",
@@ -97,6 +97,9 @@ public final class ExportCommand extends KvctlCommand {
 
     @Mixin
     private BulkOptions bulk;
+
+    @Mixin
+    private QuietBuckets quiet;
 
     private final Tally tally = new Tally(this::say);
 
@@ -160,16 +163,25 @@ public final class ExportCommand extends KvctlCommand {
         ExportFormat rows = new ExportFormat(format(), text, formulas);
         try (RotatingConnection cluster =
                 new RotatingConnection(endpoints, options().timeout(), pace)) {
+            ByteString counts = quiet.watch(
+                    cluster, topology, buckets.stream().map(BulkBucket::name).toList(), "an export", this::say);
             Progress.during(terminal(), () -> line() + pace.remark(), () -> {
                 for (BulkBucket each : buckets) {
                     each.scan(cluster, beginning, false, entry -> write(rows, each, entry));
                 }
             });
+            quiet.require(
+                    cluster,
+                    counts,
+                    file.equals("-") ? "the output may hold a part of a transaction" : file + " was not created");
         } catch (CommandFailure failure) {
             // Half a row of a table would look like a whole one.
             text.flush();
             if (file.equals("-")) {
                 formulas.warning().ifPresent(this::say);
+            }
+            if (failure.exitCode() == ExitCode.PARTIAL) {
+                throw failure;
             }
             throw new CommandFailure(
                     failure.exitCode(),
@@ -197,12 +209,6 @@ public final class ExportCommand extends KvctlCommand {
                         .map(Topology.Bucket::getName)
                         .toList()
                 : List.of(bucket == null ? "default" : bucket);
-        TornTransactions.note(
-                        "an export",
-                        topology.getBucketsList().stream()
-                                .filter(each -> names.contains(each.getName()))
-                                .map(Topology.Bucket::getType))
-                .ifPresent(this::say);
         WidePrefix.find(RawText.bytes(prefix), topology, names::contains).forEach(wide -> say(wide.warning()));
         return names.stream()
                 .map(name -> BulkBucket.named(topology, name, "list the buckets: kvctl bucket ls"))

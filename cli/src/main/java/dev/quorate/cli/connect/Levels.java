@@ -6,6 +6,7 @@ import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
 import dev.quorate.proto.kv.v1.Topology;
+import dev.quorate.proto.kv.v1.TransactWriteRequest.Action;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,6 +23,12 @@ public final class Levels {
 
     /** The level of {@code Feature.OFFERS}: the owners recognise the repetition of a write that one of them has stored. */
     private static final int OFFERS = 12;
+
+    /** From this level on, an action of a transaction may have {@code if_value}, bounds and {@code keep_ttl}. */
+    private static final int VALUE_CONDITIONS = 12;
+
+    /** The level of {@code Feature.WHOLE_BACKUPS}: the nodes count the locks of transactions. */
+    private static final int WHOLE_BACKUPS = 12;
 
     private Levels() {}
 
@@ -42,6 +49,25 @@ public final class Levels {
 
     public static boolean storeWritesOnce(Topology topology) {
         return topology.getLevel() >= OFFERS;
+    }
+
+    /** As {@link #required}, for the fields of these actions. */
+    public static void requireFor(List<Action> actions, Topology topology) {
+        if (topology.getLevel() < VALUE_CONDITIONS
+                && actions.stream()
+                        .anyMatch(each ->
+                                each.hasIfValue() || each.hasAtLeast() || each.hasAtMost() || each.getKeepTtl())) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "the cluster has level " + topology.getLevel()
+                            + ", and a condition on a value, a bound or a kept TTL in a transaction needs level "
+                            + VALUE_CONDITIONS + "; nothing was written [NOT_BUILT]",
+                    "upgrade all nodes, and run: kvctl cluster upgrade");
+        }
+    }
+
+    public static boolean countLocks(Topology topology) {
+        return topology.getLevel() >= WHOLE_BACKUPS;
     }
 
     /** To the highest level of the nodes' release. */

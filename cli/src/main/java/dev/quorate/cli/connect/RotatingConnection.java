@@ -4,6 +4,8 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
+import dev.quorate.proto.kv.v1.PauseTransactionsRequest;
+import dev.quorate.proto.kv.v1.PauseTransactionsResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
@@ -64,6 +66,11 @@ public final class RotatingConnection implements AutoCloseable {
     public ChangesResponse changes(ChangesRequest request) throws InterruptedException {
         return patiently(
                 cluster -> cluster.call(Effect.READS, stubs -> stubs.kv().changes(request)));
+    }
+
+    public PauseTransactionsResponse pauseTransactions(PauseTransactionsRequest request) throws InterruptedException {
+        return patiently(
+                cluster -> cluster.call(Effect.READS, stubs -> stubs.kv().pauseTransactions(request)));
     }
 
     @Override

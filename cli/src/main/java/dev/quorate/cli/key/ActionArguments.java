@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -46,20 +47,42 @@ final class ActionArguments {
             description = "Only if the key has this version, as get prints it; 0 means absent.")
     private List<String> versions = new ArrayList<>();
 
+    @Option(
+            names = "--if-value",
+            paramLabel = "KEY=VALUE",
+            description = "Only if the key has exactly this value, which is given as for --put.")
+    private List<String> expectedValues = new ArrayList<>();
+
+    @Option(
+            names = "--at-least",
+            paramLabel = "KEY=NUMBER",
+            description = "Only if the number of the key is at least this after its --incr.")
+    private List<String> lowest = new ArrayList<>();
+
+    @Option(
+            names = "--at-most",
+            paramLabel = "KEY=NUMBER",
+            description = "Only if the number of the key is at most this after its --incr.")
+    private List<String> highest = new ArrayList<>();
+
+    @Option(
+            names = "--keep-ttl",
+            paramLabel = "KEY",
+            description = "Let the --put of the key keep its present expiry, or its lack of one.")
+    private List<String> keptTtls = new ArrayList<>();
+
     List<Action> actions(String bucket, Function<String, Key> keys, ValueReader values) {
-        Map<String, Iterator<String>> arguments = Map.of(
-                "--put",
-                puts.iterator(),
-                "--del",
-                deletes.iterator(),
-                "--incr",
-                increments.iterator(),
-                "--if-absent",
-                absent.iterator(),
-                "--if-present",
-                present.iterator(),
-                "--if-version",
-                versions.iterator());
+        Map<String, Iterator<String>> arguments = Map.ofEntries(
+                Map.entry("--put", puts.iterator()),
+                Map.entry("--del", deletes.iterator()),
+                Map.entry("--incr", increments.iterator()),
+                Map.entry("--if-absent", absent.iterator()),
+                Map.entry("--if-present", present.iterator()),
+                Map.entry("--if-version", versions.iterator()),
+                Map.entry("--if-value", expectedValues.iterator()),
+                Map.entry("--at-least", lowest.iterator()),
+                Map.entry("--at-most", highest.iterator()),
+                Map.entry("--keep-ttl", keptTtls.iterator()));
         Map<Key, Action.Builder> actions = new LinkedHashMap<>();
         for (ArgSpec matched : command.commandLine().getParseResult().matchedArgs()) {
             String option = matched instanceof OptionSpec named ? named.longestName() : "";
@@ -74,22 +97,49 @@ final class ActionArguments {
             Key key = keys.apply(argument.substring(0, end));
             Action.Builder action = actions.computeIfAbsent(
                     key, first -> Action.newBuilder().setBucket(bucket).setKey(key.bytes()));
-            boolean isCondition = option.startsWith("--if-");
-            CommandFailure.require(
-                    isCondition
-                            ? action.getConditionCase() == Action.ConditionCase.CONDITION_NOT_SET
-                            : action.getChangeCase() == Action.ChangeCase.CHANGE_NOT_SET,
-                    "action " + List.copyOf(actions.keySet()).indexOf(key) + ": " + option + " gives the key " + key
-                            + " a second " + (isCondition ? "condition" : "change")
-                            + ", and it may have one; nothing was written");
+            String taken = takenPart(option, action);
+            if (taken != null) {
+                throw mistake(
+                        actions,
+                        key,
+                        option + " gives the key " + key + " a second " + taken + ", and it may have one");
+            }
             apply(option, argument.substring(Math.min(end + 1, argument.length())), action, values);
         }
+        actions.forEach((key, action) -> {
+            if ((action.hasAtLeast() || action.hasAtMost()) && !action.hasIncrement()) {
+                throw mistake(
+                        actions,
+                        key,
+                        "the key " + key + " has --at-least or --at-most, which need an --incr of the same key");
+            }
+            if (action.getKeepTtl() && !action.hasPut()) {
+                throw mistake(actions, key, "the key " + key + " has --keep-ttl, which needs a --put of the same key");
+            }
+        });
         return actions.values().stream().map(Action.Builder::build).toList();
+    }
+
+    /** What the option would overwrite in the action; null if nothing. */
+    private static @Nullable String takenPart(String option, Action.Builder action) {
+        return switch (option) {
+            case "--put", "--del", "--incr" ->
+                action.getChangeCase() != Action.ChangeCase.CHANGE_NOT_SET ? "change" : null;
+            case "--at-least" -> action.hasAtLeast() ? "lower bound" : null;
+            case "--at-most" -> action.hasAtMost() ? "upper bound" : null;
+            case "--keep-ttl" -> null;
+            default -> action.getConditionCase() != Action.ConditionCase.CONDITION_NOT_SET ? "condition" : null;
+        };
+    }
+
+    private static CommandFailure mistake(Map<Key, Action.Builder> actions, Key key, String problem) {
+        return CommandFailure.usage(
+                "action " + List.copyOf(actions.keySet()).indexOf(key) + ": " + problem + "; nothing was written");
     }
 
     /** A value may have any character, and a number has no equals sign. */
     private static int endOfKey(String option, String form, String argument) {
-        int end = option.equals("--put") ? argument.indexOf('=') : argument.lastIndexOf('=');
+        int end = form.equals("KEY=VALUE") ? argument.indexOf('=') : argument.lastIndexOf('=');
         CommandFailure.require(end >= 0, option + " takes " + form + ", not '" + argument + "'; nothing was written");
         return end;
     }
@@ -101,6 +151,10 @@ final class ActionArguments {
             case "--incr" -> action.setIncrement(number(option, operand, Long.MIN_VALUE));
             case "--if-absent" -> action.setIfVersion(0);
             case "--if-present" -> action.setIfPresent(true);
+            case "--if-value" -> action.setIfValue(values.value(operand));
+            case "--at-least" -> action.setAtLeast(number(option, operand, Long.MIN_VALUE));
+            case "--at-most" -> action.setAtMost(number(option, operand, Long.MIN_VALUE));
+            case "--keep-ttl" -> action.setKeepTtl(true);
             default -> action.setIfVersion(number(option, operand, 0));
         }
     }

@@ -36,6 +36,10 @@ abstract class ListingCommand extends KeyCommand {
         return keysOnly;
     }
 
+    final boolean hasLimit() {
+        return limit != Long.MAX_VALUE;
+    }
+
     final void checkLimit() {
         CommandFailure.require(limit >= 1, "--limit must be at least 1, not " + limit);
     }

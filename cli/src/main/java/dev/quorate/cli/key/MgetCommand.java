@@ -41,7 +41,7 @@ public final class MgetCommand extends KeyCommand {
     @Option(
             names = "--atomic",
             description =
-                    "Read all keys as of one moment, or fail as a whole. Needs a linearizable bucket, and takes up to 128 keys.")
+                    "Read all keys as of one moment, or fail as a whole. Needs a linearizable bucket, and takes up to 1,024 keys.")
     private boolean atomic;
 
     private final Table table = new Table("KEY", "VALUE", "VERSION", Siblings.EXPIRES).optional(Siblings.EXPIRES);

@@ -1,8 +1,11 @@
 package dev.quorate.cli.key;
 
+import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.QueryCount;
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.PartitionOption;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,6 +41,7 @@ import picocli.CommandLine.ParseResult;
             "  kvctl query chat7/ --reverse --limit 20 --bucket messages",
             "  kvctl query chat7/ --start chat7/0100 --end chat7/0200 -b messages",
             "  kvctl query --partition dev/private --bucket messages",
+            "  kvctl query chat7/ --count --bucket messages",
             "  kvctl query sensor3/2031-05 --keys-only --bucket readings"
         })
 public final class QueryCommand extends ListingCommand {
@@ -69,6 +74,9 @@ public final class QueryCommand extends ListingCommand {
             description = "Continue behind this key, in the direction of the query. It need not exist.")
     private @Nullable String after;
 
+    @Option(names = "--count", description = "Print only the number of the keys, which the nodes count.")
+    private boolean count;
+
     @Mixin
     private QuorumOptions.QueryQuorum quorum;
 
@@ -80,6 +88,9 @@ public final class QueryCommand extends ListingCommand {
                     spec().commandLine(), spec().positionalParameters().get(0), "Missing required parameter: 'PREFIX'");
         }
         checkLimit();
+        CommandFailure.require(
+                !(count && hasLimit()),
+                "--count and --limit exclude each other; narrow a count with --start and --end");
         QueryRequest.Builder request = QueryRequest.newBuilder()
                 .setBucket(bucket())
                 .setPrefix(prefix == null ? ByteString.EMPTY : key(prefix).bytes())
@@ -95,6 +106,10 @@ public final class QueryCommand extends ListingCommand {
             }
         }
         QueryRequest first = request.build();
+        if (count) {
+            printCount(first);
+            return ExitCode.OK;
+        }
         try (ClusterConnection cluster = connect();
                 ScanPosition position = new ScanPosition(
                         first.getAfter(),
@@ -115,6 +130,23 @@ public final class QueryCommand extends ListingCommand {
                     position);
         }
         return ExitCode.OK;
+    }
+
+    private void printCount(QueryRequest query) {
+        AtomicLong found = new AtomicLong();
+        try (ClusterConnection cluster = connect()) {
+            QueryCount.addTo(
+                    found,
+                    query,
+                    next -> cluster.call(Effect.READS, stubs -> stubs.kv().query(next)));
+        }
+        if (options().json()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("count", found.get());
+            printJson(json);
+        } else {
+            printLine(found.toString());
+        }
     }
 
     /** Those of this run, with another {@code --after}. One option sets the form of all keys, so all are in base64 if one cannot be typed. */

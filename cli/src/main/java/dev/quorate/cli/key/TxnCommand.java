@@ -3,9 +3,10 @@ package dev.quorate.cli.key;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
-import dev.quorate.cli.connect.NodeError;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.rows.TransactionFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -29,13 +30,14 @@ import picocli.CommandLine.Parameters;
         description = "Check and change several keys at one moment, or change none.",
         footer = {
             "",
-            "Needs linearizable buckets, and takes up to 128 keys. The options make one action for each key, in the order of first mention. Exits with 6 if a condition fails, and with 8 if the outcome is unknown. After 2 to 7, this run of the command has written nothing. If an earlier run with the same id ended unknown, only 0 and a failed condition settle that.",
+            "Needs linearizable buckets, and takes up to 1,024 keys. The options make one action for each key, in the order of first mention. Exits with 6 if conditions fail, and lists them all, and with 8 if the outcome is unknown. After 2 to 7, this run of the command has written nothing. If an earlier run with the same id ended unknown, only 0 and a failed condition settle that.",
             "",
             "Examples:",
             "  kvctl txn --bucket users --if-absent ann --put ann=17 --incr count=1",
+            "  kvctl txn --bucket accounts --incr ann=-30 --at-least ann=0 --incr bob=30",
             "  kvctl txn claim.json --bucket users",
             "",
-            "A file has this form. Its ops are put, delete, increment (with \"by\") and check, and its conditions ifAbsent, ifPresent and ifVersion:",
+            "A file has this form. Its ops are put (perhaps with keepTtl), delete, increment (with by, and perhaps atLeast and atMost) and check. Its conditions are ifAbsent, ifPresent, ifVersion and ifValue. Bytes go in keyBase64, valueBase64 and ifValueBase64:",
             "  {\"actions\": [",
             "    {\"op\": \"put\", \"key\": \"17\", \"value\": \"Ann\", \"ttl\": \"30m\"},",
             "    {\"op\": \"check\", \"bucket\": \"plans\", \"key\": \"pro\", \"ifPresent\": true}]}"
@@ -65,8 +67,10 @@ public final class TxnCommand extends KeyCommand {
         CommandFailure.require(
                 !id.isEmpty(), "--request-id is empty; give an id that no other transaction has, or leave it out");
         TransactWriteRequest.Builder request = TransactWriteRequest.newBuilder().setRequestId(RawText.bytes(id));
+        int bytes = request.build().getSerializedSize();
         for (Action action : actions()) {
-            int bytes = request.addActions(action).build().getSerializedSize();
+            request.addActions(action);
+            bytes += CodedOutputStream.computeMessageSize(TransactWriteRequest.ACTIONS_FIELD_NUMBER, action);
             CommandFailure.require(
                     bytes <= MAX_REQUEST_BYTES,
                     "action " + (request.getActionsCount() - 1) + ": the transaction has " + bytes
@@ -74,7 +78,14 @@ public final class TxnCommand extends KeyCommand {
                             + "; nothing was written. Split it");
         }
         try (ClusterConnection cluster = connect()) {
-            print(request.getActionsList(), commit(cluster, request.build(), id));
+            List<Action> actions = request.getActionsList();
+            Levels.requireFor(actions, topology());
+            // A node of level 11 would refuse an empty transaction.
+            print(
+                    actions,
+                    actions.isEmpty()
+                            ? TransactWriteResponse.getDefaultInstance()
+                            : commit(cluster, request.build(), id));
         }
         return ExitCode.OK;
     }
@@ -106,15 +117,11 @@ public final class TxnCommand extends KeyCommand {
                                 + id + "': it then takes effect once",
                         failure);
             }
-            String condition = NodeError.detail(failure, "condition");
-            if (options().json() && !condition.isEmpty()) {
-                JsonObject json = new JsonObject();
-                json.addProperty("committed", false);
-                json.addProperty("action", Integer.parseInt(NodeError.detail(failure, "action")));
-                json.addProperty("condition", condition);
-                printJson(json);
+            TransactionRefusal refusal = new TransactionRefusal(failure, request.getActionsList());
+            if (options().json()) {
+                refusal.json().ifPresent(this::printJson);
             }
-            throw failure;
+            throw refusal.withKeys();
         }
     }
 

@@ -21,13 +21,14 @@ import java.util.stream.Stream;
 /** Reads the file of {@code kvctl txn}. An unknown or repeated field and a null are errors, so that no condition gets lost. */
 public final class TransactionFile {
     private static final int MAX_CHARACTERS = 16_000_000;
-    private static final List<String> CONDITIONS = List.of("ifAbsent", "ifPresent", "ifVersion");
+    private static final List<String> CONDITIONS = List.of("ifAbsent", "ifPresent", "ifVersion", "ifValue");
     private static final List<String> COMMON_FIELDS = Stream.concat(
-                    Stream.of("op", "bucket", "key", "keyBase64"), CONDITIONS.stream())
+                    Stream.of("op", "bucket", "key", "keyBase64"),
+                    Stream.concat(CONDITIONS.stream(), Stream.of("ifValueBase64")))
             .toList();
     private static final Map<String, List<String>> FIELDS_BY_OP = Map.of(
-            "put", List.of("value", "valueBase64", "ttl", "expires"),
-            "increment", List.of("by", "ttl", "expires"),
+            "put", List.of("value", "valueBase64", "ttl", "expires", "keepTtl"),
+            "increment", List.of("by", "atLeast", "atMost", "ttl", "expires"),
             "delete", List.of(),
             "check", List.of());
 
@@ -43,9 +44,6 @@ public final class TransactionFile {
             for (JsonValue element : required(document, "actions").array("'actions'")) {
                 where = name + ", action " + actions.size();
                 actions.add(action(element.object("it"), defaultBucket));
-            }
-            if (actions.isEmpty()) {
-                throw new BadRowException("'actions' is empty");
             }
             return actions;
         } catch (BadRowException bad) {
@@ -111,6 +109,7 @@ public final class TransactionFile {
             default -> {}
         }
         setCondition(fields, action);
+        setBounds(fields, action);
         setExpiry(fields, action);
         return action.build();
     }
@@ -132,14 +131,17 @@ public final class TransactionFile {
     }
 
     private static void setCondition(JsonValue.Members fields, Action.Builder action) throws BadRowException {
-        List<String> given =
-                CONDITIONS.stream().filter(fields.names()::contains).toList();
+        List<String> given = CONDITIONS.stream()
+                .filter(name -> fields.names().contains(name) || fields.names().contains(name + "Base64"))
+                .toList();
         if (given.size() > 1) {
             throw new BadRowException("it has " + String.join(" and ", given) + ", and may have one condition");
         }
         for (String name : given) {
             if (name.equals("ifVersion")) {
                 action.setIfVersion(number(fields, name, 0));
+            } else if (name.equals("ifValue")) {
+                action.setIfValue(bytes(fields, name));
             } else if (!required(fields, name).json().equals("true")) {
                 throw new BadRowException("'" + name + "' must be true, or be left out");
             } else if (name.equals("ifAbsent")) {
@@ -150,11 +152,26 @@ public final class TransactionFile {
         }
     }
 
+    private static void setBounds(JsonValue.Members fields, Action.Builder action) throws BadRowException {
+        if (fields.names().contains("atLeast")) {
+            action.setAtLeast(number(fields, "atLeast", Long.MIN_VALUE));
+        }
+        if (fields.names().contains("atMost")) {
+            action.setAtMost(number(fields, "atMost", Long.MIN_VALUE));
+        }
+    }
+
     /** A TTL stays a duration, so that a repeated command has the same actions. */
     private static void setExpiry(JsonValue.Members fields, Action.Builder action) throws BadRowException {
         if (fields.names().containsAll(List.of("ttl", "expires"))) {
             throw new BadRowException("it has both 'ttl' and 'expires'; remove one");
         }
+        JsonValue keepTtl = fields.exactly("keepTtl");
+        if (keepTtl != null && keepTtl.kind() != JsonToken.BOOLEAN) {
+            throw new BadRowException(
+                    "'keepTtl' is true or false without quotes, not " + BadRowException.quote(keepTtl.json()));
+        }
+        action.setKeepTtl(keepTtl != null && keepTtl.json().equals("true"));
         Instant end = Expiries.of(fields.text("ttl"), fields.text("expires"), Instant.EPOCH);
         if (end != null && fields.names().contains("ttl")) {
             action.setExpireAfter(Lifetimes.ofValue(Duration.between(Instant.EPOCH, end)));

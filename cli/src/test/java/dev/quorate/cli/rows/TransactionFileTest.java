@@ -26,6 +26,13 @@ class TransactionFileTest {
         "op": "increment", "key": "k", "by": -9007199254740993          | key: 'k' increment: -9007199254740993
         "op": "delete", "key": "k", "ifPresent": true                   | key: 'k' delete: true if_present: true
         "op": "check", "key": "k", "ifVersion": "4503599627370497"      | key: 'k' if_version: 4503599627370497
+        "op": "check", "key": "k", "ifValue": ""                        | key: 'k' if_value: ''
+        "op": "check", "key": "k", "ifValue": {"a": 1}                  | key: 'k' if_value: '{"a":1}'
+        "op": "delete", "key": "k", "ifValueBase64": "AP8="             | key: 'k' delete: true if_value: '\\000\\377'
+        "op": "increment", "key": "k", "by": 1, "atLeast": 0            | key: 'k' increment: 1 at_least: 0
+        "op": "increment", "key": "k", "by": 1, "atMost": "-3"          | key: 'k' increment: 1 at_most: -3
+        "op": "put", "key": "k", "value": "", "keepTtl": true, "ttl": 9 | key: 'k' put: '' keep_ttl: true expire_after {seconds: 9}
+        "op": "put", "key": "k", "value": "", "keepTtl": false          | key: 'k' put: ''
         """)
     void anObjectBecomesAnAction(String fields, String expected) throws Exception {
         assertThat(read("{\"actions\": [{" + fields + "}]}"))
@@ -44,6 +51,13 @@ class TransactionFileTest {
         "op": "check", "key": "k", "ifAbsent": true, "ifVersion": 1     | may have one condition
         "op": "check", "key": "k", "ifVersion": 4.5e15                  | 'ifVersion' is a whole number
         "op": "increment", "key": "k", "by": 9223372036854775808        | 'by' is a whole number
+        "op": "check", "key": "k", "ifAbsent": true, "ifValueBase64": "" | may have one condition
+        "op": "check", "key": "k", "ifValue": null                      | 'ifValue' is null
+        "op": "check", "key": "k", "ifValue": "a", "ifValueBase64": ""  | differ
+        "op": "check", "key": "k", "atLeast": 0                         | 'atLeast' is not among
+        "op": "increment", "key": "k", "by": 1, "atMost": 0.5           | 'atMost' is a whole number
+        "op": "increment", "key": "k", "by": 1, "keepTtl": true         | 'keepTtl' is not among
+        "op": "put", "key": "k", "value": "v", "keepTtl": "true"        | 'keepTtl' is true or false
         "op": "get", "key": "k"                                         | 'op' is put, delete, increment or check
         """)
     void aMistakeNamesItsAction(String fields, String cause) {
@@ -57,7 +71,6 @@ class TransactionFileTest {
                 "",
                 "[]",
                 "{}",
-                "{\"actions\": []}",
                 "{\"actions\": [{\"op\": \"delete\", \"key\": \"a\"},",
                 "{\"actions\": [], \"ifAbsent\": true}"
             })
@@ -72,6 +85,11 @@ class TransactionFileTest {
         assertThat(TransactionFile.read(
                         "claim.json", ByteString.copyFrom("\ufeff" + text, Charset.forName(encoding)), "users"))
                 .isEqualTo(read(text));
+    }
+
+    @Test
+    void aFileMayHaveNoAction() {
+        assertThat(read("{\"actions\": []}")).isEmpty();
     }
 
     @Test

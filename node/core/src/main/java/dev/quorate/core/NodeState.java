@@ -9,7 +9,7 @@ public enum NodeState {
     /** Loading; answers no clients. */
     STARTING,
     READY,
-    /** Completes operations under way, accepts no new ones from clients, and still serves peers. */
+    /** Completes operations under way, accepts no new ones from clients, and still serves peers if it has been ready. */
     DRAINING,
     /** Its disk is a copy from before the floor, or was given up, so it serves neither clients nor peers (rules.md G10). */
     OLD_COPY;

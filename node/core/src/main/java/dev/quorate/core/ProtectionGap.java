@@ -106,7 +106,7 @@ public record ProtectionGap(String text, String next) {
     static List<ProtectionGap> ofFeeds(RingState ring, List<MemberView> views) {
         List<ProtectionGap> gaps = new ArrayList<>();
         Bucket shortest = ring.buckets().buckets().stream()
-                .filter(bucket -> bucket.feed().isOn())
+                .filter(bucket -> bucket.feed().isSet())
                 .min(Comparator.comparingInt(bucket -> bucket.feed().retentionSeconds()))
                 .orElse(null);
         if (shortest == null) {

@@ -12,6 +12,8 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientHold;
+import dev.quorate.core.operation.ClientPause;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
@@ -33,6 +35,8 @@ import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LeafSums;
+import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,6 +75,8 @@ public final class Router {
     private final LinkGateway gateway;
     private final MemberPoll members;
     private final MemberChanges changes;
+    private final LockPoll lockPoll;
+    private final ShardLocks locks;
     private final Metrics.Counter passed;
     private final Metrics.Counter notPassed;
     private Consumer<RuntimeException> onDefect = defect -> {
@@ -87,6 +93,8 @@ public final class Router {
         this.gateway = new LinkGateway(own.replica(), own.links(), this::onPeerRequest);
         this.members = new MemberPoll(own.replica(), this::onPeerRequest);
         this.changes = new MemberChanges(this.shards, own, loops);
+        this.lockPoll = new LockPoll(own.replica(), this::onPeerRequest);
+        this.locks = new ShardLocks(this.shards, own, loops);
         own.routeThrough(this::onPeerRequest);
         this.passed = node.metrics().counter("operations_passed_total", "Requests passed to another event loop");
         this.notPassed =
@@ -178,6 +186,39 @@ public final class Router {
         return own.transact(request, timeout);
     }
 
+    /** This loop asks all members. */
+    public CompletionStage<Result<ClientPause.PauseAnswer>> pause(ClientPause request, @Nullable Duration timeout) {
+        return own.forBackup(
+                timeout, (left, done) -> lockPoll.take(request, left, answer -> done.accept(Result.of(answer))));
+    }
+
+    /** The first loop proposes the change of the ring. */
+    public CompletionStage<Result<ClientHold.HoldAnswer>> hold(ClientHold request, @Nullable Duration timeout) {
+        return own.forBackup(timeout, (left, done) -> {
+            Consumer<ChangeOutcome> here = loops.answerFrom(Loops.FIRST, outcome -> done.accept(held(outcome)));
+            loops.send(Loops.FIRST, () -> whole.topology().holdFeeds(request.backup(), request.buckets(), left, here));
+        });
+    }
+
+    private Result<ClientHold.HoldAnswer> held(ChangeOutcome outcome) {
+        return outcome.match(
+                committed ->
+                        Result.of(new ClientHold.HoldAnswer(committed.version().packed())),
+                this::notHeld,
+                unknown -> notHeld(unknown.because()));
+    }
+
+    /** The call is safe to repeat, also if the voters may have committed it. */
+    private Result<ClientHold.HoldAnswer> notHeld(Rejection rejection) {
+        return Result.failed(Failure.of(Failure.Kind.OVERLOADED)
+                .with("node", node.self())
+                .with(
+                        "cause",
+                        rejection
+                                .details()
+                                .getOrDefault("because", "the voters have not changed the ring: " + rejection)));
+    }
+
     /** The record of each owner of a key. */
     public CompletionStage<Result<List<Inspection>>> inspect(String bucket, Bytes key, @Nullable Duration timeout) {
         int loop = loopOf(bucket, key);
@@ -195,6 +236,8 @@ public final class Router {
             toShardOfKey(from, keyed, timeout, answer);
         } else if (request instanceof PeerRequest.ChangePage page) {
             changes.read(from, page, answer);
+        } else if (request instanceof PeerRequest.CountLocks count) {
+            locks.count(from, count, timeout, answer);
         } else if (request instanceof PeerRequest.Ping) {
             answer.accept(own.monitor().pong());
         } else if (request instanceof PeerRequest.OfTopology || request instanceof PeerRequest.OfMembership) {

@@ -7,6 +7,7 @@ import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.Inspection;
 import dev.quorate.core.coordination.feed.ChangeCoordinator;
 import dev.quorate.core.coordination.transaction.TransactionCoordinator;
+import dev.quorate.core.coordination.transaction.TransactionPause;
 import dev.quorate.core.coordination.write.DotMint;
 import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.gc.Collector;
@@ -28,7 +29,6 @@ import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.peer.Fitness;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
@@ -45,6 +45,7 @@ import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ScanPages;
 import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
@@ -217,8 +218,11 @@ public final class Shard {
         replica.orderRepair().start();
     }
 
+    /** A shard that has not begun to serve goes on refusing its peers: its data, its ring and its time are unchecked. */
     void drain() {
-        state = NodeState.DRAINING;
+        if (state == NodeState.READY) {
+            state = NodeState.DRAINING;
+        }
         monitor.withdraw();
         changes.stopWaiting();
     }
@@ -395,6 +399,23 @@ public final class Shard {
         return admitted(timeout, (left, done) -> transactions.transact(request, left, done));
     }
 
+    /** For the calls with which a backup gets whole transactions. */
+    <A> CompletionStage<Result<A>> forBackup(
+            @Nullable Duration timeout, BiConsumer<Duration, Consumer<Result<A>>> operation) {
+        if (!node.ring().state().allows(Feature.WHOLE_BACKUPS)) {
+            return CompletableFuture.completedFuture(Result.failed(Failure.of(Failure.Kind.NOT_BUILT)
+                    .with(
+                            "cause",
+                            "this call needs level " + Feature.WHOLE_BACKUPS.level() + ", and the cluster has "
+                                    + node.ring().state().level() + "; run 'kvctl cluster upgrade'")));
+        }
+        return admitted(timeout, operation);
+    }
+
+    TransactionPause transactionPause() {
+        return transactions.pause();
+    }
+
     ChangePages changePages() {
         return changePages;
     }
@@ -414,7 +435,8 @@ public final class Shard {
             return;
         }
         // The other requests may measure how long their own work takes.
-        if (request instanceof PeerRequest.Keyed && !(request instanceof PeerRequest.QueryPage)) {
+        if (request instanceof PeerRequest.Keyed
+                && !(request instanceof PeerRequest.QueryPage || request instanceof PeerRequest.QuerySpans)) {
             node.time().hold();
         }
         try {
@@ -531,7 +553,7 @@ public final class Shard {
 
     static boolean readsValues(PeerRequest request) {
         if (request instanceof PeerRequest.TakeStep take) {
-            return take.step() instanceof TransactionStep.Lock lock && lock.reads();
+            return take.step().reads();
         }
         boolean writes = request instanceof PeerRequest.Replicate
                 || request instanceof PeerRequest.Offer

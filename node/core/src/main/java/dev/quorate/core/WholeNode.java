@@ -85,6 +85,7 @@ public final class WholeNode implements NodeServices {
     private final List<Long> ringsInUse;
     private RemoteNode.MemberFacts published = RemoteNode.MemberFacts.UNKNOWN;
     private NodeState state = NodeState.STARTING;
+    private boolean hasServed;
 
     WholeNode(
             NodeConfig config,
@@ -257,6 +258,7 @@ public final class WholeNode implements NodeServices {
     void serve() {
         if (state == NodeState.STARTING) {
             state = NodeState.READY;
+            hasServed = true;
             membership.start();
             topology.watchRings(this::ringOf);
             topology.start();
@@ -283,18 +285,23 @@ public final class WholeNode implements NodeServices {
 
     /** Answers a request about the ring or its members. */
     void onPeerRequest(NodeId from, PeerRequest request, Consumer<PeerReply> answer) {
-        if (request instanceof PeerRequest.AskDisk && state.servesPeer(node, from)) {
+        if (request instanceof PeerRequest.AskDisk && servesPeer(from)) {
             diskPoll.answer(answer);
-        } else if (request instanceof PeerRequest.CatchUp catchUp && state.servesPeer(node, from)) {
+        } else if (request instanceof PeerRequest.CatchUp catchUp && servesPeer(from)) {
             catchUpPoll.answer(catchUp, answer);
-        } else if (request instanceof PeerRequest.CleanStop stop && state.servesPeer(node, from)) {
+        } else if (request instanceof PeerRequest.CleanStop stop && servesPeer(from)) {
             cleanStops.heard(from, stop);
             answer.accept(PeerReply.Pong.INSTANCE);
-        } else if (request instanceof PeerRequest.OfMembership ofMembership && state.servesPeer(node, from)) {
+        } else if (request instanceof PeerRequest.OfMembership ofMembership && servesPeer(from)) {
             membership.onPeerRequest(from, ofMembership, answer);
         } else if (!topology.onPeerRequest(from, request, answer)) {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
         }
+    }
+
+    /** A node that was stopped while it was starting is DRAINING too, but may not even have read its disk. */
+    private boolean servesPeer(NodeId peer) {
+        return hasServed && state.servesPeer(node, peer);
     }
 
     private void publishRing(RingState now) {

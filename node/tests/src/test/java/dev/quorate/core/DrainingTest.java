@@ -8,10 +8,13 @@ import static dev.quorate.core.ClientCalls.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket.BlindWrites;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +66,27 @@ class DrainingTest {
         node.storage.releaseReads();
         assertThat(node.hasStarted()).isTrue();
         assertThat(node.core().state()).isEqualTo(NodeState.DRAINING);
+    }
+
+    /** It has not asked whether its disk is an old copy, nor for the ring or the time. */
+    @Test
+    void aNodeThatIsStoppedWhileItStartsServesNoPeer() {
+        ManualCluster.Node node = cluster.node(first);
+        node.storage.holdReads();
+        node.start();
+        node.core().drain();
+        node.storage.releaseReads();
+
+        assertThat(answerOfFirst(PeerRequest.AskDisk.INSTANCE)).isEqualTo(PeerReply.Refused.NOT_READY);
+        assertThat(answerOfFirst(new PeerRequest.Inspect(new Key(1, Bytes.utf8("k")))))
+                .isEqualTo(PeerReply.Refused.NOT_READY);
+    }
+
+    private PeerReply answerOfFirst(PeerRequest request) {
+        CompletableFuture<PeerReply> reply = new CompletableFuture<>();
+        cluster.node(first).core().router().onPeerRequest(second, request, Duration.ofSeconds(1), reply::complete);
+        cluster.deliver();
+        return reply.getNow(null);
     }
 
     @Test

@@ -326,6 +326,33 @@ class PausedMachineTest {
         world.wrote(world.a, world.writing("v", LIFE));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {Feature.OLDEST_LEVEL, Feature.LATEST_LEVEL})
+    void anOwnerThatDoubtsItsTimeLeavesTransactionsToTheNext(int level) {
+        TransactionWorld bank = new TransactionWorld(level);
+        bank.nodes.nodes().forEach(node -> {
+            node.electorate = Electorate.ALL_MEMBERS;
+            node.start();
+        });
+        bank.nodes.pass(Duration.ofMillis(40_550));
+        bank.nodes.node(ConsensusWorld.D).disconnect();
+        bank.nodes.node(ConsensusWorld.E).disconnect();
+        bank.nodes.node(ConsensusWorld.A).pauseMachine(Duration.ofSeconds(3));
+        bank.nodes.pass(Duration.ofSeconds(20));
+        // Otherwise runs that fail would follow each other without end at one moment.
+        bank.nodes.messagesTake(Duration.ofMillis(1), Duration.ofMillis(1));
+
+        TransactionWorld.answerOf(bank.commit(ConsensusWorld.B, "at another owner", TransactionWorld.TRANSFER));
+        TransactionWorld.answerOf(bank.commit(ConsensusWorld.A, "at that owner", TransactionWorld.TRANSFER));
+
+        var read = bank.read(ConsensusWorld.B, TransactionWorld.look("x"), TransactionWorld.look("y"));
+        assertThat(TransactionWorld.textOf(TransactionWorld.answerOf(read).values()))
+                .isEqualTo("8 12");
+        assertThat(bank.replica(ConsensusWorld.A).node().time().isBehind())
+                .as("still in doubt")
+                .isTrue();
+    }
+
     @Test
     void aDoubtThatNoMajorityDecidesEndsForGood() {
         start(BucketType.LATEST);

@@ -241,7 +241,7 @@ class QueryTest {
     @Test
     @Tag("full")
     void aRunOfTombstonesGivesEmptyPagesThatAdvance() {
-        world = new QueryWorld();
+        world = QueryWorld.withoutSummaries();
         world.bury(keys(1, 10_500));
         world.put(keys(0, 0), "v");
 
@@ -256,7 +256,7 @@ class QueryTest {
 
     @Test
     void aPageEndsAfterItsTime() {
-        world = new QueryWorld();
+        world = QueryWorld.withoutSummaries();
         world.bury(keys(1, 200));
         world.cluster.messagesTake(Duration.ofMillis(60), Duration.ofMillis(60));
 

@@ -154,6 +154,7 @@ class QueryTracesTest {
     }
 
     private Outcome aKeyLiesBehindMoreTombstonesThanAPageReads() {
+        world = QueryWorld.withoutSummaries();
         world.bury(keys(1, 10_001));
         world.put(keys(10_002, 10_002), "v");
         QueryAnswer first = world.page(world.a, new Asked());

@@ -23,6 +23,7 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -72,6 +73,7 @@ final class QueryWorld {
         boolean reverse;
         int limit;
         boolean keysOnly;
+        boolean countOnly;
         Consistency consistency = Consistency.DEFAULT;
         OptionalInt r = OptionalInt.empty();
         boolean blockingRepair;
@@ -112,6 +114,11 @@ final class QueryWorld {
             return this;
         }
 
+        Asked countOnly() {
+            countOnly = true;
+            return this;
+        }
+
         Asked at(Consistency level) {
             consistency = level;
             return this;
@@ -137,6 +144,7 @@ final class QueryWorld {
                     after,
                     limit,
                     keysOnly,
+                    countOnly,
                     consistency,
                     r,
                     OptionalInt.empty(),
@@ -167,8 +175,18 @@ final class QueryWorld {
     }
 
     QueryWorld(UnaryOperator<Bucket> settings, List<Member> members) {
+        this(settings, members, Feature.LATEST_LEVEL);
+    }
+
+    /** Its queries pass deleted keys by their records, as all do while the owners differ. */
+    static QueryWorld withoutSummaries() {
+        return new QueryWorld(
+                bucket -> bucket.withType(BucketType.LATEST, 0), CoreNode.members(4), Feature.OLDEST_LEVEL);
+    }
+
+    private QueryWorld(UnaryOperator<Bucket> settings, List<Member> members, int level) {
         this.cluster = new ManualCluster(
-                RingState.of(SlotAllocator.initial(members, 3, 3)),
+                RingState.of(SlotAllocator.initial(members, 3, 3), List.of(), level),
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 ONLY_FOR_RECOVERY,
                 ReplicationConfig.DEFAULTS);
@@ -371,6 +389,18 @@ final class QueryWorld {
             asked.after = page.resumeAfter();
         }
         return keys;
+    }
+
+    /** The sum of all pages. */
+    long counted(NodeId coordinator, Asked asked) {
+        long sum = 0;
+        do {
+            QueryAnswer page = page(coordinator, asked.countOnly());
+            assertThat(page.keys()).isEmpty();
+            sum += page.count();
+            asked.after = page.resumeAfter();
+        } while (!asked.after.isEmpty());
+        return sum;
     }
 
     static List<String> names(QueryAnswer page) {

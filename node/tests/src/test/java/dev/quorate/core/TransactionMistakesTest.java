@@ -11,7 +11,21 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TransactionMistakesTest {
     enum Mistake {
         M1_A_RUN_HAS_NO_DIGEST(() -> new TwoRoundCommitTracesTest().twoTransactionsWithOneIdDoNotShareTheirIntents()),
-        M2_CHECKS_TAKE_NO_LOCK(() -> new TransactionTracesTest().ofTwoTransactionsThatCheckEachOthersKeyOneFails()),
+        M2_CHECKS_DROP_THEIR_LOCKS(
+                () -> new Level11TransactionTracesTest().ofTwoTransactionsThatCheckEachOthersKeyOneFails()),
+        M2_CHECKS_ARE_READ_ONCE(() -> new CheckReadsTracesTest().anAtomicReadSeesAllOfATransferOrNothing()),
+        M2_THE_SECOND_READS_GO_BESIDE_THE_LOCKS(
+                () -> new CheckReadsTracesTest().ofTwoTransactionsThatCheckEachOthersKeyOneFails()),
+        M2_A_READ_IGNORES_A_WRITING_INTENT(() -> new CheckReadsTracesTest().itSeesACommitWhoseKeyIsStillLocked()),
+        M2_ABSENCES_LOOK_EQUAL(() -> new CheckReadsTracesTest().aKeyThatCameAndWentIsNotUnchanged()),
+        M2_READS_IGNORE_THE_FLOOR(() -> new CheckReadsTracesTest().norIfItsTombstoneIsCollected()),
+        M2_AN_EXPIRY_LOOKS_UNCHANGED(() -> new CheckReadsTracesTest().aValueThatExpiresBetweenTheReadsIsNotUnchanged()),
+        M2_A_CHECK_HIDES_AN_EXPIRY(() -> new CheckReadsTracesTest().butItDoesNotHideAnExpiry()),
+        M2_ANY_INTENT_MAKES_CHECKS_LOCK(() -> new CheckReadsTracesTest().theLockOfACheckDoesNotMakeOtherChecksLock()),
+        M2_BOUNDS_ARE_IGNORED(() -> new TransactionOptionsTest().boundsHoldForTheNumberAfterTheIncrement()),
+        M2_A_REPEATED_LOCK_RENEWS_A_KEPT_EXPIRY(() -> new TransactionOptionsTest().soDoesARepeatedLock()),
+        M8_THE_FIRST_REFUSAL_DECIDES(
+                () -> new TransactionTracesTest().aRefusalWaitsForAllKeysAndNamesEachFailedAction()),
         M3_A_GET_IGNORES_THE_INTENT(() -> new TransactionTracesTest().aGetSeesACommitWhoseKeyIsStillLocked()),
         M3_A_SCAN_IGNORES_THE_INTENT(() -> new TransactionTracesTest().soDoesAScan()),
         M3_A_WRITE_IGNORES_THE_INTENT(() -> new TransactionTracesTest().aPlainWriteBuildsOnSuchACommit()),
@@ -71,8 +85,8 @@ class TransactionMistakesTest {
         M9_NOTHING_IS_PREPARED_AHEAD(() -> new TwoRoundCommitTracesTest().aCommitTakesTwoRoundsInARow()),
         M9_A_PREPARE_ENDS_THE_RUN(
                 () -> new TwoRoundCommitTracesTest().aCallWhoseEarlierOutcomeExpiresMeanwhileStaysAtomic()),
-        M10_READS_TAKE_NO_LOCKS(() -> new TransactionTracesTest().anAtomicReadSeesAllOfATransferOrNothing()),
-        M10_READS_SKIP_THE_COMMIT(() -> new TransactionTracesTest().anAtomicReadSeesAllOfATransferOrNothing()),
+        M10_READS_DROP_THEIR_LOCKS(() -> new CheckReadsTracesTest().theLocksOfAnAtomicReadCountOnlyAfterItsCommit()),
+        M10_READS_SKIP_THE_COMMIT(() -> new CheckReadsTracesTest().theLocksOfAnAtomicReadCountOnlyAfterItsCommit()),
         M11_THE_ANSWER_PRECEDES_THE_DECISION(
                 () -> new TwoRoundCommitTracesTest().aCommitIsAnsweredWhenItsRecordIsChosen()),
         M11_A_FEED_IS_ANSWERED_EARLY(() -> new TwoRoundCommitTracesTest().withAFeedItIsAnsweredAfterItsKeys()),
@@ -110,7 +124,7 @@ class TransactionMistakesTest {
         A_LOCK_FORGETS_THE_TTL(() -> new TransactionTracesTest().aLockJudgesAndSetsExpiries()),
         A_REPEATED_LOCK_IGNORES_THE_EXPIRY(() -> new TransactionTracesTest().aRepeatedLockSeesThatItsValueHasExpired()),
         AN_UNLOCKED_VALUE_EXPIRES_UNSEEN(
-                () -> new TransactionTracesTest().theFeedReportsAValueThatHasExpiredUnderALock()),
+                () -> new Level11TransactionTracesTest().theFeedReportsAValueThatHasExpiredUnderALock()),
         A_FULL_DISK_REFUSES_ALL_STEPS(() -> new TransactionTracesTest().fullDisksTakeAllStepsThatAddNoValue()),
         A_DROPPED_BUCKET_NEVER_ANSWERS(
                 () -> new Level11TransactionTracesTest().aCommitIsFinishedAlthoughABucketWasDropped());

@@ -5,19 +5,21 @@ import static dev.quorate.core.TransactionWorld.TRANSFER;
 import static dev.quorate.core.TransactionWorld.answerOf;
 import static dev.quorate.core.TransactionWorld.failureOf;
 import static dev.quorate.core.TransactionWorld.increment;
+import static dev.quorate.core.TransactionWorld.look;
 import static dev.quorate.core.TransactionWorld.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.coordination.transaction.TransactionCoordinator;
-import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Lock;
+import dev.quorate.core.operation.TransactionStep.ReadKey;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.runtime.Capacity;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rule M14: a crowd of transactions waits or is refused before it locks anything. */
 class TransactionQueueTest {
-    private static final int KEYS = ClientTransaction.MAX_ACTIONS;
+    private static final int KEYS = 128;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final TransactionWorld world = new TransactionWorld();
@@ -98,6 +100,31 @@ class TransactionQueueTest {
         busy.run();
         crowd.forEach(TransactionWorld::answerOf);
         assertThat(world.get("x")).isEqualTo("30");
+    }
+
+    @Test
+    void aLargeReadDoesNotHoldUpTheWritersOfItsKeys() {
+        world.park(D, ReadKey.class, "x");
+        ClientCalls.begun(world.read(
+                D,
+                IntStream.range(0, 300)
+                        .mapToObj(key -> look(key == 0 ? "x" : "k" + key))
+                        .toArray(KeyAction[]::new)));
+
+        answerOf(world.commit(D, "t", TRANSFER));
+    }
+
+    @Test
+    void thoseThatWaitLeaveHalfOfTheCapacityToThoseUnderWay() {
+        world.park(D, Decide.class);
+        fill();
+
+        var crowd = IntStream.range(0, Capacity.DEFAULT_OPERATIONS)
+                .mapToObj(id -> world.send(D, "t" + id, TIMEOUT, TRANSFER))
+                .toList();
+
+        assertThat(crowd.stream().filter(call -> !call.isDone()).count())
+                .isBetween(Capacity.DEFAULT_OPERATIONS * 45L / 100, Capacity.DEFAULT_OPERATIONS * 52L / 100);
     }
 
     @Test

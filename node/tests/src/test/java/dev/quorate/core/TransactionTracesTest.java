@@ -1,7 +1,6 @@
 package dev.quorate.core;
 
 import static dev.quorate.core.ConsensusWorld.A;
-import static dev.quorate.core.ConsensusWorld.B;
 import static dev.quorate.core.ConsensusWorld.C;
 import static dev.quorate.core.ConsensusWorld.D;
 import static dev.quorate.core.ConsensusWorld.E;
@@ -21,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
@@ -87,28 +87,6 @@ class TransactionTracesTest {
         world.nodes.moveClocks(AGE);
         decide.run();
         assertThat(world.get("x", "y")).isEqualTo("10 10");
-    }
-
-    @Test
-    void ofTwoTransactionsThatCheckEachOthersKeyOneFails() {
-        Runnable ofD = world.park(D, Lock.class, "u");
-        Runnable ofE = world.park(E, Lock.class, "v");
-        var first = world.commit(D, "d", onlyIf(KeyCondition.ABSENT, look("v")), put("u", "1"));
-        var second = world.commit(E, "e", onlyIf(KeyCondition.ABSENT, look("u")), put("v", "1"));
-        ofD.run();
-        ofE.run();
-        answerOf(first);
-        assertThat(failureOf(second).details()).containsEntry("action", "0").containsEntry("condition", "if_absent");
-        assertThat(world.get("u", "v")).isEqualTo("1 -");
-    }
-
-    @Test
-    void anAtomicReadSeesAllOfATransferOrNothing() {
-        Runnable lock = world.park(D, Lock.class, "y");
-        var read = world.read(D, look("x"), look("y"));
-        answerOf(world.commit(E, "t", TRANSFER));
-        lock.run();
-        assertThat(textOf(answerOf(read).values())).isEqualTo("9 11");
     }
 
     @Test
@@ -386,8 +364,56 @@ class TransactionTracesTest {
     @Test
     void anIdIsRefusedWithOtherActions() {
         answerOf(world.commit(D, "t", TRANSFER));
-        assertThat(failureOf(world.commit(E, "t", put("x", "0"))).details()).containsEntry("field", "request_id");
+        Failure reused = failureOf(world.commit(E, "t", put("x", "0")));
+        assertThat(reused.details()).containsEntry("field", "request_id").containsEntry("first_outcome", "committed");
+        assertThat(reused.details().get("cause")).doesNotContain("new id");
         assertThat(world.get("x", "y")).isEqualTo("9 11");
+    }
+
+    @Test
+    void onlyAfterAFailureDoesThatRefusalAdviseANewId() {
+        failureOf(world.commit(D, "t", onlyIf(KeyCondition.ABSENT, put("x", "1"))));
+        Failure reused = failureOf(world.commit(E, "t", put("x", "0")));
+        assertThat(reused.details()).containsEntry("first_outcome", "failed");
+        assertThat(reused.details().get("cause")).contains("new id");
+    }
+
+    @Test
+    void aRefusalWaitsForAllKeysAndNamesEachFailedAction() {
+        world.write(put("text", "a"));
+        Runnable lock = world.park(D, Lock.class, "x");
+        var call = world.commit(
+                D,
+                "t",
+                increment("text", 1),
+                onlyIf(KeyCondition.ABSENT, put("x", "1")),
+                put("z", "1"),
+                onlyIf(KeyCondition.PRESENT, look("v")),
+                onlyIf(KeyCondition.ABSENT, delete("y")));
+        lock.run();
+
+        assertThat(failureOf(call).details())
+                .containsEntry("failed", "if_absent:1,4 if_present:3")
+                .containsEntry("action", "1")
+                .containsEntry("condition", "if_absent");
+        assertThat(world.get("x", "y", "z")).isEqualTo("10 10 -");
+    }
+
+    @Test
+    void aTransactionWithoutKeysSucceedsAndStoresNothing() {
+        long records = world.nodes.records();
+        assertThat(answerOf(world.commit(D, "t")).results()).isEmpty();
+        assertThat(answerOf(world.read(D)).values()).isEmpty();
+        assertThat(world.nodes.records()).isEqualTo(records);
+    }
+
+    @Test
+    void aTransactionThatChangesNoKeyIgnoresItsId() {
+        KeyAction check = onlyIf(KeyCondition.PRESENT, look("z"));
+        failureOf(world.commit(D, "t", check));
+        world.write(put("z", "1"));
+        world.nodes.moveClocks(AGE);
+        answerOf(world.commit(E, "t", check));
     }
 
     @Test
@@ -466,26 +492,11 @@ class TransactionTracesTest {
     void aRepeatedLockSeesThatItsValueHasExpired() {
         world.write(put("z", "1", Duration.ofSeconds(3)));
         world.park(D, Decide.class);
-        world.start(D, "t", onlyIf(KeyCondition.PRESENT, look("z")), put("x", "9"));
+        world.start(D, "t", onlyIf(KeyCondition.PRESENT, delete("z")), put("x", "9"));
         world.nodes.moveClocks(Duration.ofSeconds(3));
-        assertThat(failureOf(world.commit(E, "t", onlyIf(KeyCondition.PRESENT, look("z")), put("x", "9")))
+        assertThat(failureOf(world.commit(E, "t", onlyIf(KeyCondition.PRESENT, delete("z")), put("x", "9")))
                         .kind())
                 .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
-    }
-
-    @Test
-    void theFeedReportsAValueThatHasExpiredUnderALock() {
-        world.turnFeedOn();
-        world.write(put("z", "1", WINDOW));
-        Runnable resolve = world.park(D, Resolve.class);
-        world.start(D, "t", onlyIf(KeyCondition.PRESENT, look("z")));
-        // The value has not expired for the owner that will unlock it.
-        world.nodes.node(B).clockAhead = WINDOW;
-        world.nodes.pass(Duration.ofSeconds(2));
-        long loggedBefore = world.nodes.node(B).count(LOGGED);
-        resolve.run();
-        world.nodes.pass(WINDOW.plusSeconds(3));
-        assertThat(world.nodes.node(B).count(LOGGED)).isGreaterThan(loggedBefore);
     }
 
     @Test
@@ -517,7 +528,14 @@ class TransactionTracesTest {
                 .withType(BucketType.LINEARIZABLE, 1)));
         Runnable decide = world.park(D, Decide.class);
         var transfer = world.commit(
-                D, "t", increment("x", -1), new KeyAction("other", Bytes.utf8("z"), KeyCondition.ABSENT, null));
+                D,
+                "t",
+                increment("x", -1),
+                new KeyAction(
+                        "other",
+                        Bytes.utf8("z"),
+                        KeyCondition.ABSENT,
+                        ClientTransaction.write("other", Bytes.utf8("z"), null, null, null, null)));
         world.changeBuckets(all -> all.without(all.named("other").id()));
         decide.run();
         answerOf(transfer);

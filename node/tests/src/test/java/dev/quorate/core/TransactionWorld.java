@@ -98,7 +98,11 @@ final class TransactionWorld {
     }
 
     static KeyAction onlyIf(KeyCondition condition, KeyAction action) {
-        return new KeyAction(action.bucket(), action.key(), condition, action.write());
+        return new KeyAction(action.bucket(), action.key(), condition, action.write(), action.keepsExpiry());
+    }
+
+    static KeyAction keepingExpiry(KeyAction put) {
+        return new KeyAction(put.bucket(), put.key(), put.condition(), put.write(), true);
     }
 
     private static KeyAction action(String key, @Nullable ClientWrite write) {
@@ -234,6 +238,16 @@ final class TransactionWorld {
         return park(
                 from,
                 take -> kind.isInstance(take.step())
+                        && take.key().bytes().utf8().equals(key));
+    }
+
+    /** As {@link #park}, for the second reads of an atomic read. */
+    Runnable parkSecondRead(int from, String key) {
+
+        return park(
+                from,
+                take -> take.step() instanceof TransactionStep.ReadKey read
+                        && !read.reads()
                         && take.key().bytes().utf8().equals(key));
     }
 

@@ -39,7 +39,7 @@ class TwoLevelsArchitectureTest {
                 "sdk-java/src/main/java/dev/quorate/sdk/TopologyCheck.java",
                 "sdk-python/src/quorate/_session.py",
                 "sdk-go/request.go",
-                "sdk-typescript/src/call.ts"
+                "sdk-typescript/src/protocol.ts"
             })
     void clientsHaveTheSameOldestLevel(String source) {
         assertThat(Path.of("../..", source))

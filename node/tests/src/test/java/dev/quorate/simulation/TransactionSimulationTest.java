@@ -30,7 +30,9 @@ class TransactionSimulationTest {
     private static final long BUSY_NANOS = 400_000_000;
 
     enum Mistake {
-        M2_CHECKS_TAKE_NO_LOCK,
+        M2_CHECKS_ARE_READ_ONCE,
+        M2_A_READ_IGNORES_A_WRITING_INTENT,
+        M2_BOUNDS_ARE_IGNORED,
 
         M4_AN_ABORT_CREATES_NO_RECORD,
         M4_A_COMMIT_IGNORES_CLOSED,
@@ -57,6 +59,7 @@ class TransactionSimulationTest {
                     "transactions_committed_total",
                     "transactions_failed_total",
                     "transactions_swept_total",
+                    "transaction_checks_locked_total",
                     "transaction_wounds_total",
                     "transaction_lock_timeouts_total",
                     "sim_transaction_hedges_total",

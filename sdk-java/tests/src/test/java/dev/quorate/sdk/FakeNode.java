@@ -129,6 +129,12 @@ final class FakeNode {
     /** False as behind a proxy that does not pass them on. */
     volatile boolean knowsQueries = true;
 
+    /** False as for a node of 1.4.0, which lists the keys of a count. */
+    volatile boolean counts = true;
+
+    /** Lets a few keys stand for a count that goes beyond a page. */
+    volatile long countedPerKey = 1;
+
     /** What its greetings say. */
     volatile boolean streamsTransactions = true;
 
@@ -160,6 +166,8 @@ final class FakeNode {
 
     /** Of every value that a read gives; null for none. */
     volatile Timestamp expireTime;
+    /** Of every value that a read gives. */
+    volatile long readVersion;
     /** Written right after a conditional put was accepted, as by another coordinator at the same time; null for none. */
     volatile String rival;
     /** Has the last word on the report of each put. */
@@ -439,6 +447,7 @@ final class FakeNode {
                 .map(sibling -> expireTime == null
                         ? sibling
                         : sibling.toBuilder().setExpireTime(expireTime).build())
+                .map(sibling -> sibling.toBuilder().setVersion(readVersion).build())
                 .toList();
         if (siblings.size() > siblingsPerAnswer) {
             List<Sibling> some = siblings.subList(0, siblingsPerAnswer);
@@ -818,7 +827,14 @@ final class FakeNode {
             if (chosen instanceof Reaction.Refuse refusal) {
                 response.onError(StatusProto.toStatusException(refusal.status()));
             } else if (!(chosen instanceof Reaction.Silence)) {
-                response.onNext(withFittingSiblings(store.page(request)));
+                QueryResponse page = withFittingSiblings(store.page(request));
+                response.onNext(
+                        counts && request.getCountOnly()
+                                ? page.toBuilder()
+                                        .clearEntries()
+                                        .setCount(countedPerKey * page.getEntriesCount())
+                                        .build()
+                                : page);
                 response.onCompleted();
             }
         }

@@ -61,6 +61,7 @@ class NullArgumentsTest {
                         PartitionOptions.DEFAULT.withLimit(1),
                         SortKey.of(1),
                         client.transaction(),
+                        client.transact(scope -> scope),
                         ActionOptions.DEFAULT,
                         client.bucket("default", Codec.utf8()).item("k"),
                         new ItemValues(List.of(), List.of()),

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionTest {
     private static final WriteOptions WRITING = WriteOptions.DEFAULT;
@@ -157,6 +159,34 @@ class PartitionTest {
             assertThat(reasonOf(client.bucket("missing").partition("dev").keyAsync(SortKey.of(1))))
                     .isEqualTo(Reason.BUCKET_NOT_FOUND);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCountAddsUpItsPagesWhetherTheNodeCountsOrLists(boolean counts) {
+        FakeNode node = cluster.nodes.get(0);
+        node.counts = counts;
+        fill(7);
+        PartitionOptions smallPages = PartitionOptions.DEFAULT.withPageSize(3);
+
+        assertThat(room.count(smallPages)).isEqualTo(7);
+        assertThat(room.countAsync(smallPages.withStart(SortKey.of(2))).join()).isEqualTo(5);
+        assertThat(node.queries).hasSize(5).allMatch(request -> request.getCountOnly() && request.getKeysOnly());
+    }
+
+    @Test
+    void aCountEndsAtItsLimit() {
+        FakeNode node = cluster.nodes.get(0);
+        fill(3);
+
+        assertThat(room.count(PartitionOptions.DEFAULT.withLimit(2))).isEqualTo(2);
+        assertThat(node.queries).singleElement().matches(request -> !request.getCountOnly());
+
+        node.countedPerKey = 600;
+        PartitionOptions many = PartitionOptions.DEFAULT.withPageSize(1).withLimit(1001);
+        assertThat(room.count(many)).isEqualTo(1001);
+        assertThat(room.countAsync(many).join()).isEqualTo(1001);
+        assertThat(node.queries).hasSize(1 + 2 + 2);
     }
 
     @Test

@@ -108,10 +108,11 @@ final class FeedBackfill {
         }
     }
 
+    /** A backup saves the expiries with the values, and scans after its first cursor. So a feed that is only held needs no pass. */
     private long wanted() {
         return local.keyspace().buckets().stream()
                 .map(Bucket::feed)
-                .filter(feed -> feed.sinceSeconds() != 0)
+                .filter(feed -> feed.isSet() && feed.sinceSeconds() != 0)
                 .mapToLong(ChangeFeed::sinceRing)
                 .max()
                 .orElse(0);

@@ -7,8 +7,20 @@ import dev.quorate.core.version.Intent;
 
 /** What a client asks of a linearizable key. */
 public sealed interface RegisterOperation {
-    /** @param touchMillis 0 for a plain read */
-    record ReadValue(long touchMillis) implements RegisterOperation {}
+    /**
+     * @param touchMillis 0 for a plain read
+     * @param passesIntent whether its caller judges the intent of the state itself
+     */
+    record ReadValue(long touchMillis, boolean passesIntent) implements RegisterOperation {
+        public ReadValue(long touchMillis) {
+            this(touchMillis, false);
+        }
+
+        @Override
+        public boolean waitsFor(Intent intent) {
+            return !passesIntent;
+        }
+    }
 
     /**
      * A put, delete or increment.

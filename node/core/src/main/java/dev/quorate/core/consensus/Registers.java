@@ -5,6 +5,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
@@ -140,6 +141,11 @@ public final class Registers {
                 .with("node", node.self())
                 .with(WAITING, MAX_WAITING)
                 .with("cause", MAX_WAITING + " operations wait for this key");
+    }
+
+    /** Judges the condition of a transaction on a chosen state. */
+    public Result<Boolean> meets(Key key, KeyCondition condition, RegisterState state) {
+        return transitions.meets(key, condition, state);
     }
 
     /** For a key that will hardly be written again, and would push the terms of others out. */

@@ -1,5 +1,6 @@
 package dev.quorate.core.consensus;
 
+import dev.quorate.core.model.Decimal;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
@@ -8,6 +9,8 @@ import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.RegisterState;
+import java.util.Objects;
+import java.util.OptionalLong;
 
 /** Computes what a step of a transaction makes of a state, as {@link Transitions} does for plain operations. Confined to the event loop. */
 final class StepTransitions {
@@ -34,10 +37,10 @@ final class StepTransitions {
     }
 
     private Result<RegisterState> lock(Key key, Lock lock, RegisterState state, long version, long nowMillis) {
-        if (!lock.condition().isMetBy(state.presentVersion())) {
-            return Result.failed(Failure.of(Failure.Kind.PRECONDITION_FAILED)
-                    .with("condition", lock.condition().text())
-                    .with("version", state.presentVersion()));
+        Failure refusal = plain.meets(key, lock.condition(), state)
+                .match(meets -> meets ? null : lock.condition().refusal(state.presentVersion()), failure -> failure);
+        if (refusal != null) {
+            return Result.failed(refusal);
         }
         Intent intent = new Intent(
                 lock.run(), lock.startMillis(), lock.isNamed() ? nowMillis : 0, lock.timeoutMillis(), version, null);
@@ -47,7 +50,25 @@ final class StepTransitions {
         var write = new RegisterOperation.WriteValue(
                 lock.write().command(key, lock.condition()), RegisterState.NO_WRITER, false);
         return plain.write(write, state, version, nowMillis)
-                .match(next -> Result.of(locked(state, intent, next)), Result::<RegisterState>failed);
+                .match(next -> lockedWithin(lock, state, intent, next), Result::<RegisterState>failed);
+    }
+
+    private static Result<RegisterState> lockedWithin(
+            Lock lock, RegisterState state, Intent intent, RegisterState next) {
+        OptionalLong amount = Objects.requireNonNull(lock.write()).increment();
+        Failure refusal = amount.isEmpty()
+                ? null
+                : lock.condition()
+                        .objectionToNumber(
+                                Decimal.parse(next.value()).orElseThrow(), amount.getAsLong(), state.presentVersion());
+        return refusal != null
+                ? Result.failed(refusal)
+                : Result.of(
+                        locked(state, intent, keepsExpiry(lock, state) ? next.withExpiry(state.expiryMillis()) : next));
+    }
+
+    private static boolean keepsExpiry(Lock lock, RegisterState state) {
+        return lock.keepsExpiry() && state.isPresent();
     }
 
     /** The clock of the first copy may have been behind (clocks.md Z6). A failure aborts the run, and the next one judges the expiry anew. */
@@ -57,7 +78,7 @@ final class StepTransitions {
                     .with("cause", "the value has expired since it was locked"));
         }
         Intent.NextValue next = held.next();
-        if (next == null || lock.write() == null) {
+        if (next == null || lock.write() == null || keepsExpiry(lock, state)) {
             return Result.of(state);
         }
         RegisterState planned = applied(state, held, next);

@@ -3,6 +3,7 @@ package dev.quorate.core.consensus;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Decimal;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
@@ -164,9 +165,7 @@ final class Transitions {
         if (!state.isPresent()) {
             return written(write, state, Decimal.text(amount), expiryMillis, version);
         }
-        Bytes plain = state.kind() == Sibling.Content.COMPRESSED
-                ? compression.decompress(write.command().key().bucketId(), state.value())
-                : state.value();
+        Bytes plain = plainValue(write.command().key(), state);
         OptionalLong number = plain == null ? OptionalLong.empty() : Decimal.parse(plain);
         if (number.isEmpty()) {
             return invalid(
@@ -182,6 +181,26 @@ final class Transitions {
                     "adding " + amount + " to " + number.getAsLong() + " overflows 64 bits. Nothing was written");
         }
         return written(write, state, Decimal.text(sum), expiryMillis, version);
+    }
+
+    /** Null if it cannot be decompressed. */
+    @Nullable
+    Bytes plainValue(Key key, RegisterState state) {
+        return state.kind() == Sibling.Content.COMPRESSED
+                ? compression.decompress(key.bucketId(), state.value())
+                : state.value();
+    }
+
+    /** Whether the version and the value meet the condition of a transaction. A value that cannot be read is neither equal nor different. */
+    Result<Boolean> meets(Key key, KeyCondition condition, RegisterState state) {
+        boolean allowed = condition.allowsVersion(state.presentVersion());
+        if (!allowed || condition.value() == null) {
+            return Result.of(allowed);
+        }
+        Bytes plain = plainValue(key, state);
+        return plain == null
+                ? Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("cause", ValueCompression.UNREADABLE))
+                : Result.of(plain.equals(condition.value()));
     }
 
     private long expiryOf(WriteCommand command, long nowMillis) {

@@ -36,6 +36,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.OwnNode;
@@ -46,6 +47,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
 import dev.quorate.core.replica.QueryPages;
 import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.replica.SpanPages;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.PreferenceList;
@@ -88,6 +90,7 @@ public final class Coordinator {
     private final ScanCoordinator scans;
     private final QueryCoordinator queries;
     private final QueryPages queryPages;
+    private final SpanPages spanPages;
     private final Forwarder forwarder;
     private final OwnerRanking ranking;
     private final QuietOwners quietOwners;
@@ -132,6 +135,7 @@ public final class Coordinator {
                 new ScanCoordinator(local, gate, registers, datacenter, capacity, throttle, new ScanToken(clusterKey));
         this.queries = new QueryCoordinator(local, gate, capacity, quorums, reads, registers, forwarder, ranking);
         this.queryPages = new QueryPages(local, capacity, replicaSide.rescue());
+        this.spanPages = new SpanPages(local, capacity, replicaSide.rescue());
         this.asFallback =
                 node.metrics().counter("coordinated_for_owners_total", "Operations coordinated for unreachable owners");
         this.staleRing = node.metrics().counter("stale_ring_total", "Requests refused: outdated ring");
@@ -208,7 +212,7 @@ public final class Coordinator {
     public void query(
             ClientQuery query, OwnNode own, Duration timeout, Consumer<Result<ClientQuery.QueryAnswer>> done) {
         if (!refusesUntimed(!node.time().isKnown(), done)) {
-            queries.query(query, own, timeout, dated.ofPage(ClientQuery.QueryAnswer::keys, done));
+            queries.query(query, own, timeout, dated.ofQuery(done));
         }
     }
 
@@ -547,6 +551,8 @@ public final class Coordinator {
             replicaSide.read(read, hash, answer);
         } else if (request instanceof PeerRequest.QueryPage page) {
             queryPages.read(page, hash, answer);
+        } else if (request instanceof PeerRequest.QuerySpans spans) {
+            spanPages.read(spans, hash, answer);
         } else if (request instanceof PeerRequest.Vote vote) {
             registers.vote(vote, hash, answer);
         } else if (request instanceof PeerRequest.TakeStep take) {
@@ -598,9 +604,20 @@ public final class Coordinator {
         if (!registers.serves(take.key())
                 || take.step().isOfKey() == local.keyspace().isTransactionRecord(take.key())) {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
+            return;
+        }
+        Failure objection = dated.objectionTo(take.step());
+        if (objection != null) {
+            answer.accept(new PeerReply.StepTaken(Result.failed(objection)));
         } else {
-            registers.stepHere(
-                    take.key(), take.step(), hash, timeout, result -> answer.accept(new PeerReply.StepTaken(result)));
+            registers.stepHere(take.key(), take.step(), hash, timeout, result -> {
+                if (result instanceof Result.Answered
+                        && take.step() instanceof TransactionStep.Lock lock
+                        && lock.write() != null) {
+                    local.locks().granted(take.key(), hash);
+                }
+                answer.accept(new PeerReply.StepTaken(result));
+            });
         }
     }
 

@@ -131,7 +131,7 @@ final class KeyInspector {
                 inspections.add(new Inspection(
                         each,
                         owner,
-                        object != null && plain == null ? Optional.of(PlainValues.unreadable()) : problem,
+                        object != null && plain == null ? Optional.of(ValueCompression.UNREADABLE) : problem,
                         plain,
                         behind,
                         answer == null ? List.of() : answer.hintedFor(),

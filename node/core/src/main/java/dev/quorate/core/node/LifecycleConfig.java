@@ -15,6 +15,7 @@ import java.time.Duration;
  * @param unfoldedShares a cluster folds a counter that has more of its shares than this (rules.md N4)
  * @param maxChangeLogBytes of a node's change log; 0 for a twentieth of its storage
  * @param chunkKeys a node gathers so many keys before it asks about them, and has at most three such chunks in memory
+ * @param spanBits queries pass ended keys in spans of about two to the power of this many (queries.md Q10)
  */
 public record LifecycleConfig(
         Duration ripening,
@@ -25,7 +26,8 @@ public record LifecycleConfig(
         Duration grace,
         int unfoldedShares,
         long maxChangeLogBytes,
-        int chunkKeys) {
+        int chunkKeys,
+        int spanBits) {
     public static final LifecycleConfig DEFAULTS = new LifecycleConfig(
             Duration.ofMinutes(10),
             Duration.ofMinutes(30),
@@ -50,17 +52,35 @@ public record LifecycleConfig(
             Duration floorDelay,
             Duration floorInterval,
             Duration grace) {
-        this(ripening, takeOver, interval, floorDelay, floorInterval, grace, 16, 0, 500_000);
+        this(ripening, takeOver, interval, floorDelay, floorInterval, grace, 16, 0, 500_000, 6);
     }
 
     public LifecycleConfig withUnfoldedShares(int most) {
         return new LifecycleConfig(
-                ripening, takeOver, interval, floorDelay, floorInterval, grace, most, maxChangeLogBytes, chunkKeys);
+                ripening,
+                takeOver,
+                interval,
+                floorDelay,
+                floorInterval,
+                grace,
+                most,
+                maxChangeLogBytes,
+                chunkKeys,
+                spanBits);
     }
 
     public LifecycleConfig withMaxChangeLogBytes(long most) {
         return new LifecycleConfig(
-                ripening, takeOver, interval, floorDelay, floorInterval, grace, unfoldedShares, most, chunkKeys);
+                ripening,
+                takeOver,
+                interval,
+                floorDelay,
+                floorInterval,
+                grace,
+                unfoldedShares,
+                most,
+                chunkKeys,
+                spanBits);
     }
 
     public LifecycleConfig withChunkKeys(int most) {
@@ -73,7 +93,22 @@ public record LifecycleConfig(
                 grace,
                 unfoldedShares,
                 maxChangeLogBytes,
-                most);
+                most,
+                spanBits);
+    }
+
+    public LifecycleConfig withSpanBits(int bits) {
+        return new LifecycleConfig(
+                ripening,
+                takeOver,
+                interval,
+                floorDelay,
+                floorInterval,
+                grace,
+                unfoldedShares,
+                maxChangeLogBytes,
+                chunkKeys,
+                bits);
     }
 
     /** A transaction gets an outcome only so close to its start time: five minutes by default (transactions.md M8). */

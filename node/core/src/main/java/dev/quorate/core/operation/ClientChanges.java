@@ -11,9 +11,21 @@ import java.util.List;
  *
  * @param cursor empty to begin now
  * @param longestWait for a first change
+ * @param withLocks for a backup, which also gets the keys that transactions have locked for a write, and may read a feed that is only held
  */
 public record ClientChanges(
-        String bucket, Bytes prefix, KeyHash first, KeyHash last, Bytes cursor, Duration longestWait) {
+        String bucket,
+        Bytes prefix,
+        KeyHash first,
+        KeyHash last,
+        Bytes cursor,
+        Duration longestWait,
+        boolean withLocks) {
+    /** Of a consumer. */
+    public ClientChanges(String bucket, Bytes prefix, KeyHash first, KeyHash last, Bytes cursor, Duration longestWait) {
+        this(bucket, prefix, first, last, cursor, longestWait, false);
+    }
+
     /**
      * @param keys those without siblings were deleted or have expired
      * @param complete whether every write that was acknowledged before the call has been delivered

@@ -14,6 +14,7 @@ import java.util.OptionalInt;
  * @param end the first key above the range
  * @param after the page begins behind this key, in the direction of the query
  * @param limit 0 for the largest
+ * @param countOnly whether the answer has the number of the keys in place of them, whatever the limit is
  */
 public record ClientQuery(
         String bucket,
@@ -24,10 +25,14 @@ public record ClientQuery(
         Bytes after,
         int limit,
         boolean keysOnly,
+        boolean countOnly,
         Consistency consistency,
         OptionalInt r,
         OptionalInt pr,
         boolean blockingRepair) {
-    /** @param resumeAfter the last key that the page covers, which need not exist; empty at the end of the range */
-    public record QueryAnswer(List<ScannedKey> keys, Bytes resumeAfter) {}
+    /**
+     * @param resumeAfter the last key that the page covers, which need not exist; empty at the end of the range
+     * @param count of the covered keys that have a value, if only that was asked for
+     */
+    public record QueryAnswer(List<ScannedKey> keys, Bytes resumeAfter, long count) {}
 }

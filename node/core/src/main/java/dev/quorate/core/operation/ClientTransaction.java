@@ -18,35 +18,102 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClientTransaction(
         List<KeyAction> actions, boolean reads, String user, Bytes requestId, long startMillis) {
-    public static final int MAX_ACTIONS = 128;
+    public static final int MAX_ACTIONS = 1024;
 
-    /** Of the values and contexts in an answer. With the other fields of all keys, it fits into a message of 4 MiB. */
-    public static final int MAX_ANSWER_BYTES = (4 << 20) - 256 * MAX_ACTIONS;
+    public static final int MAX_ACTIONS_AT_LEVEL_11 = 128;
+
+    /** Of all keys together, which the commit lists. */
+    public static final int MAX_KEY_BYTES = 256 << 10;
 
     /** The detail of a failure that names an action by its index. */
     public static final String ACTION = "action";
 
-    /** @param write a put, delete or increment of this key, without a condition; null if the key is only checked or read */
+    /** The detail that names the condition which that action has failed. */
+    public static final String CONDITION = "condition";
+
+    /** The detail that lists the indexes of all failed actions by their conditions, as in {@code if_version:0,3 at_least:2}. */
+    public static final String FAILED = "failed";
+
+    /**
+     * @param write a put, delete or increment of this key, without a condition; null if the key is only checked or read
+     * @param keepsExpiry whether a put leaves the expiry of a present key as it is
+     */
     public record KeyAction(
             String bucket,
             Bytes key,
             KeyCondition condition,
-            @Nullable ClientWrite write) {}
+            @Nullable ClientWrite write,
+            boolean keepsExpiry) {
+        public KeyAction(String bucket, Bytes key, KeyCondition condition, @Nullable ClientWrite write) {
+            this(bucket, key, condition, write, false);
+        }
 
-    /** @param version 0 for an absent key, or that of one of the constants */
-    public record KeyCondition(long version) {
+        /** Whether it has anything that a node of level 11 does not know. */
+        public boolean hasOptions() {
+            return keepsExpiry || condition.judgesValue();
+        }
+    }
+
+    /**
+     * What must hold for a key. Its owner judges it.
+     *
+     * @param version 0 for an absent key, or that of one of the constants
+     * @param value which the key must have; null for any
+     * @param atLeast with {@code atMost}, it bounds the number after an increment
+     */
+    public record KeyCondition(long version, @Nullable Bytes value, long atLeast, long atMost) {
         public static final KeyCondition NONE = new KeyCondition(-1);
         public static final KeyCondition PRESENT = new KeyCondition(-2);
         public static final KeyCondition ABSENT = new KeyCondition(0);
 
-        /** @param presentVersion 0 without a value */
-        public boolean isMetBy(long presentVersion) {
-            return equals(NONE) || (equals(PRESENT) ? presentVersion != 0 : presentVersion == version);
+        public KeyCondition(long version) {
+            this(version, null, Long.MIN_VALUE, Long.MAX_VALUE);
         }
 
-        /** As failures name it. */
-        public String text() {
-            return equals(PRESENT) ? "if_present" : equals(ABSENT) ? "if_absent" : "if_version";
+        public static KeyCondition ofValue(Bytes value) {
+            return new KeyCondition(PRESENT.version, value, Long.MIN_VALUE, Long.MAX_VALUE);
+        }
+
+        public KeyCondition within(long least, long most) {
+            return new KeyCondition(version, value, least, most);
+        }
+
+        public long valueBytes() {
+            return value == null ? 0 : value.length();
+        }
+
+        public boolean judgesValue() {
+            return value != null || atLeast != Long.MIN_VALUE || atMost != Long.MAX_VALUE;
+        }
+
+        /** @param presentVersion 0 without a value */
+        public boolean allowsVersion(long presentVersion) {
+            return version == NONE.version
+                    || (version == PRESENT.version ? presentVersion != 0 : presentVersion == version);
+        }
+
+        /** For a key whose version or value does not meet it. */
+        public Failure refusal(long presentVersion) {
+            String name = value != null
+                    ? "if_value"
+                    : version == PRESENT.version ? "if_present" : version == 0 ? "if_absent" : "if_version";
+            return refusal(name, presentVersion);
+        }
+
+        /** Null if the number after an increment is within the bounds. */
+        public @Nullable Failure objectionToNumber(long after, long amount, long presentVersion) {
+            return after >= atLeast && after <= atMost
+                    ? null
+                    : refusal(after < atLeast ? "at_least" : "at_most", presentVersion)
+                            .with("number", after - amount)
+                            .with("amount", amount)
+                            .with("bound", after < atLeast ? atLeast : atMost);
+        }
+
+        private static Failure refusal(String name, long presentVersion) {
+            return Failure.of(Failure.Kind.PRECONDITION_FAILED)
+                    .with(CONDITION, name)
+                    .with("version", presentVersion);
         }
     }
 
@@ -79,6 +146,24 @@ public record ClientTransaction(
                                 + (nowMillis > startMillis ? "before" : "after")
                                 + " the cluster's time, and a transaction is decided only within " + window.toSeconds()
                                 + " s of it");
+    }
+
+    /** @param limit at the cluster's level */
+    public static Failure tooManyKeys(boolean reads, long count, int limit) {
+        String advice =
+                count > MAX_ACTIONS ? "split it" : "split it, or upgrade all nodes and run 'kvctl cluster upgrade'";
+        return Failure.of(Failure.Kind.REQUEST_INVALID)
+                .with("field", reads ? "items" : "actions")
+                .with(
+                        "cause",
+                        "a transaction has at most " + limit + " keys, not " + count + ". Nothing was written: "
+                                + advice)
+                .with(ACTION, limit);
+    }
+
+    /** Of the values and contexts in an answer. With the other fields of so many keys, it fits into a message of 4 MiB. */
+    public static int maxAnswerBytes(int keys) {
+        return (4 << 20) - 256 * Math.max(keys, MAX_ACTIONS_AT_LEVEL_11);
     }
 
     /** What it counts in the limits of a node: its keys. */
@@ -123,7 +208,10 @@ public record ClientTransaction(
                 fixedExpiry);
     }
 
-    /** Equal exactly for equal actions, so that a retry can be told from another transaction with the same request id. */
+    /**
+     * Equal exactly for equal actions, so that a retry can be told from another transaction with the same request id. An action without options has
+     * the same bytes as on a node of 1.4.0, or a repetition during an upgrade would count as another transaction.
+     */
     public Bytes encodedActions() {
         ByteWriter out = new ByteWriter(64 * actions.size());
         for (KeyAction action : actions) {
@@ -131,7 +219,12 @@ public record ClientTransaction(
             out.sized(action.key);
             out.varint(action.condition.version);
             ClientWrite write = action.write;
-            out.varint(write == null ? 0 : write.value() == null ? 1 : write.mutation() == null ? 2 : 3);
+            int change = write == null ? 0 : write.value() == null ? 1 : write.mutation() == null ? 2 : 3;
+            out.varint(action.hasOptions() ? 4L + change : change);
+            if (action.hasOptions()) {
+                StepCodec.writeValueCondition(out, action.condition);
+                out.varint(action.keepsExpiry ? 1 : 0);
+            }
             if (write != null && write.value() != null) {
                 out.sized(
                         write.mutation() == null

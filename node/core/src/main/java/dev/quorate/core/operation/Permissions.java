@@ -1,5 +1,6 @@
 package dev.quorate.core.operation;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Right;
 import dev.quorate.core.ring.User;
 import java.util.stream.Stream;
@@ -35,6 +36,17 @@ public final class Permissions {
 
     public static boolean allow(User user, ClientChanges changes) {
         return user.mayRead(changes.bucket(), changes.prefix());
+    }
+
+    /** Counts tell only whether a bucket is written, so an export needs no more than its own right. A pause holds up all buckets. */
+    public static boolean allow(User user, ClientPause pause) {
+        return pause.pauseId() == 0 && !pause.buckets().isEmpty()
+                ? pause.buckets().stream().allMatch(user::maySee)
+                : mayBackUp(user);
+    }
+
+    public static boolean mayBackUp(User user) {
+        return user.mayRead(Right.ALL_BUCKETS, Bytes.EMPTY);
     }
 
     /** The failure without the names of buckets in which the user has no right; null stands for one that was removed meanwhile. */

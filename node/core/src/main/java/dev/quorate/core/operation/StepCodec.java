@@ -14,10 +14,13 @@ import dev.quorate.core.operation.TransactionRecord.RunOutcome;
 import dev.quorate.core.operation.TransactionStep.Begin;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Finish;
+import dev.quorate.core.operation.TransactionStep.KeySeen;
 import dev.quorate.core.operation.TransactionStep.KeyWrite;
 import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Locked;
+import dev.quorate.core.operation.TransactionStep.NeedsLock;
 import dev.quorate.core.operation.TransactionStep.Prepare;
+import dev.quorate.core.operation.TransactionStep.ReadKey;
 import dev.quorate.core.operation.TransactionStep.Recorded;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.operation.TransactionStep.StepAnswer;
@@ -28,6 +31,7 @@ import dev.quorate.core.version.VersionedObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** The steps of transactions and their answers, as peers send them. Decoders throw {@link IllegalArgumentException} for what no node writes. */
 public final class StepCodec {
@@ -39,12 +43,15 @@ public final class StepCodec {
     private static final int PREPARE = 5;
     private static final int DECIDE_NAMED = 6;
     private static final int FINISH_NAMED = 7;
+    private static final int READ = 8;
 
     private static final int DONE = 0;
     private static final int ABSENT = 1;
     private static final int RECORDED = 2;
     private static final int LOCKED = 3;
     private static final int TOO_LATE = 4;
+    private static final int SEEN = 5;
+    private static final int NEEDS_LOCK = 6;
 
     private StepCodec() {}
 
@@ -61,6 +68,12 @@ public final class StepCodec {
         } else if (step instanceof Lock lock) {
             out.varint(LOCK);
             write(out, lock);
+        } else if (step instanceof ReadKey read) {
+            out.varint(READ);
+            out.varint(read.condition().version());
+            writeValueCondition(out, read.condition());
+            out.varint(read.asOf());
+            write(out, read.reads());
         } else if (step instanceof Decide decide) {
             write(out, decide);
         } else if (step instanceof Resolve resolve) {
@@ -76,10 +89,11 @@ public final class StepCodec {
 
     public static TransactionStep step(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
-        TransactionStep step = switch (in.intBetween(BEGIN, FINISH_NAMED, "kind of a step")) {
+        TransactionStep step = switch (in.intBetween(BEGIN, READ, "kind of a step")) {
             case PREPARE -> new Prepare(flag(in));
             case BEGIN -> new Begin(number(in), digest(in), flag(in));
             case LOCK -> lock(in);
+            case READ -> new ReadKey(condition(in), number(in), flag(in));
             case DECIDE -> new Decide(number(in), null, 0, RunOutcome.read(in));
             case DECIDE_NAMED -> new Decide(runNumber(in), digest(in), number(in), RunOutcome.read(in));
             case RESOLVE -> new Resolve(run(in), number(in));
@@ -96,29 +110,34 @@ public final class StepCodec {
             out.varint(LOCKED);
             out.varint(locked.version());
             write(out, locked.result());
-            write(out, locked.read() != null);
-            if (locked.read() != null) {
-                write(out, locked.read());
-            }
+            write(out, locked.read());
+        } else if (answer instanceof KeySeen seen) {
+            out.varint(SEEN);
+            out.varint(seen.version());
+            write(out, seen.present());
+            write(out, seen.meets());
+            write(out, seen.read());
         } else if (answer instanceof Recorded recorded) {
             out.varint(recorded.record() == null ? ABSENT : recorded.tooLate() ? TOO_LATE : RECORDED);
             if (recorded.record() != null) {
                 recorded.record().writeTo(out);
             }
         } else {
-            out.varint(DONE);
+            out.varint(answer instanceof NeedsLock ? NEEDS_LOCK : DONE);
         }
         return out.bytes();
     }
 
     public static StepAnswer answer(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
-        StepAnswer answer = switch (in.intBetween(DONE, TOO_LATE, "kind of an answer")) {
+        StepAnswer answer = switch (in.intBetween(DONE, NEEDS_LOCK, "kind of an answer")) {
             case DONE -> StepDone.INSTANCE;
             case ABSENT -> new Recorded(null, false);
             case RECORDED -> new Recorded(TransactionRecord.read(in), false);
             case TOO_LATE -> new Recorded(TransactionRecord.read(in), true);
-            default -> new Locked(number(in), result(in), flag(in) ? read(in) : null);
+            case SEEN -> new KeySeen(number(in), flag(in), flag(in), read(in));
+            case NEEDS_LOCK -> NeedsLock.INSTANCE;
+            default -> new Locked(number(in), result(in), read(in));
         };
         in.end();
         return answer;
@@ -143,6 +162,11 @@ public final class StepCodec {
         out.varint(lock.timeoutMillis());
         out.varint(lock.lateMillis());
         out.varint(lock.condition().version());
+        Check.state(
+                lock.isNamed() || !lock.condition().judgesValue() && !lock.keepsExpiry(), "a begun run has options");
+        if (lock.isNamed()) {
+            writeValueCondition(out, lock.condition());
+        }
         KeyWrite write = lock.write();
         write(out, write != null);
         if (write != null) {
@@ -153,6 +177,9 @@ public final class StepCodec {
             out.varint(write.expirySeconds());
             out.varint(write.earlyMillis());
             write(out, write.shortens());
+        }
+        if (lock.isNamed()) {
+            write(out, lock.keepsExpiry());
         }
         write(out, lock.addsValue());
         write(out, lock.reads());
@@ -165,10 +192,32 @@ public final class StepCodec {
                 run.isNamed() ? number(in) : run.begunMillis(),
                 in.intBetween(1, Integer.MAX_VALUE, "lock timeout"),
                 number(in),
-                new KeyCondition(in.varint()),
+                run.isNamed() ? condition(in) : new KeyCondition(in.varint()),
                 flag(in) ? keyWrite(in) : null,
+                run.isNamed() && flag(in),
                 flag(in),
                 flag(in));
+    }
+
+    /** All of a condition but its version. */
+    static void writeValueCondition(ByteWriter out, KeyCondition condition) {
+        write(out, condition.judgesValue());
+        if (condition.judgesValue()) {
+            Bytes value = condition.value();
+            write(out, value != null);
+            if (value != null) {
+                out.sized(value);
+            }
+            out.fixed64(condition.atLeast());
+            out.fixed64(condition.atMost());
+        }
+    }
+
+    private static KeyCondition condition(ByteReader in) {
+        long version = in.varint();
+        return flag(in)
+                ? new KeyCondition(version, flag(in) ? in.sized("bytes of a value") : null, in.fixed64(), in.fixed64())
+                : new KeyCondition(version);
     }
 
     private static KeyWrite keyWrite(ByteReader in) {
@@ -187,7 +236,11 @@ public final class StepCodec {
         return write;
     }
 
-    private static void write(ByteWriter out, GetAnswer read) {
+    private static void write(ByteWriter out, @Nullable GetAnswer read) {
+        write(out, read != null);
+        if (read == null) {
+            return;
+        }
         out.sized(read.object() == null ? Bytes.EMPTY : read.object().encoded());
         out.varint(read.report().coordinator().number());
         out.varint(read.report().acknowledged().size());
@@ -196,7 +249,10 @@ public final class StepCodec {
         out.varint(read.timeMillis());
     }
 
-    private static GetAnswer read(ByteReader in) {
+    private static @Nullable GetAnswer read(ByteReader in) {
+        if (!flag(in)) {
+            return null;
+        }
         Bytes object = in.sized("bytes of an object");
         NodeId coordinator = node(in);
         List<NodeId> voters = new ArrayList<>();

@@ -20,6 +20,16 @@ public sealed interface TransactionStep {
         return false;
     }
 
+    /** Whether its answer may have a value. */
+    default boolean reads() {
+        return false;
+    }
+
+    /** Of the values that it carries, for the limits of memory. */
+    default long valueBytes() {
+        return 0;
+    }
+
     /** Whether it helps to end a transaction. No full queue refuses such a step, since the requests in that queue may wait for it. */
     default boolean releases() {
         return this instanceof Decide || this instanceof Resolve || this instanceof Finish;
@@ -28,6 +38,7 @@ public sealed interface TransactionStep {
     /** Whether only nodes of level 12 know it. */
     default boolean isNamed() {
         return this instanceof Prepare
+                || this instanceof ReadKey
                 || this instanceof Lock lock && lock.run.isNamed()
                 || this instanceof Decide decide && decide.digest != null
                 || this instanceof Resolve resolve && resolve.run.isNamed()
@@ -36,7 +47,7 @@ public sealed interface TransactionStep {
 
     /** Whether its register is a key of the transaction, and not the record. */
     default boolean isOfKey() {
-        return this instanceof Lock || this instanceof Resolve;
+        return this instanceof Lock || this instanceof ReadKey || this instanceof Resolve;
     }
 
     /** Wins a term of the record for the {@link Decide} that follows, and stores no state (transactions.md M9). */
@@ -51,6 +62,7 @@ public sealed interface TransactionStep {
      * @param startMillis of the attempt, in Unix time
      * @param lateMillis from this Unix time on, the lock leaves its turn to those that have more of their time left (transactions.md M6)
      * @param write null if the key is only checked or read
+     * @param keepsExpiry whether a put leaves the expiry of a present key as it is
      * @param addsValue whether any action of the transaction puts or increments
      * @param reads whether the answer has the value
      */
@@ -61,11 +73,30 @@ public sealed interface TransactionStep {
             long lateMillis,
             KeyCondition condition,
             @Nullable KeyWrite write,
+            boolean keepsExpiry,
             boolean addsValue,
             boolean reads)
             implements TransactionStep {
+        @Override
+        public long valueBytes() {
+            return condition.valueBytes() + (write == null ? 0 : write.value().length());
+        }
+
         public Intent.Age age() {
             return new Intent.Age(startMillis, run);
+        }
+    }
+
+    /**
+     * Reads a key that is only checked or read, and judges its condition. It waits for no intent, and stores none (transactions.md M2).
+     *
+     * @param asOf the packed version of the coordinator's ring when the first reads began
+     * @param reads whether the answer has the value
+     */
+    record ReadKey(KeyCondition condition, long asOf, boolean reads) implements TransactionStep {
+        @Override
+        public long valueBytes() {
+            return condition.valueBytes();
         }
     }
 
@@ -145,7 +176,12 @@ public sealed interface TransactionStep {
     }
 
     /** What a register answers. */
-    sealed interface StepAnswer {}
+    sealed interface StepAnswer {
+        /** The value, if it was asked for. */
+        default GetCommand.@Nullable GetAnswer read() {
+            return null;
+        }
+    }
 
     /**
      * To {@link Begin}, {@link Decide} and {@link Finish}.
@@ -163,6 +199,25 @@ public sealed interface TransactionStep {
      * @param read null unless it was asked for
      */
     record Locked(long version, ActionResult result, GetCommand.@Nullable GetAnswer read) implements StepAnswer {}
+
+    /**
+     * To {@link ReadKey}.
+     *
+     * @param version of the value or the tombstone; 0 if the key has no record
+     * @param meets whether the condition holds
+     * @param read null unless it was asked for
+     */
+    record KeySeen(long version, boolean present, boolean meets, GetCommand.@Nullable GetAnswer read)
+            implements StepAnswer {
+        public long presentVersion() {
+            return present ? version : 0;
+        }
+    }
+
+    /** To {@link ReadKey}, if only a lock can tell what the key holds. */
+    record NeedsLock() implements StepAnswer {
+        public static final NeedsLock INSTANCE = new NeedsLock();
+    }
 
     /** To {@link Prepare}; and to {@link Resolve}, after which the key has no intent of that run. */
     record StepDone() implements StepAnswer {

@@ -5,6 +5,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.LockCensus;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
@@ -129,6 +130,23 @@ public sealed interface PeerReply {
     }
 
     /**
+     * To {@link PeerRequest.QuerySpans}.
+     *
+     * @param summaries in the direction of the query
+     * @param folds so many of the first ones each follow a gap, in which summaries were left out
+     * @param blocked whether the key behind the last one cannot be summarised
+     */
+    record GroupSummarized(List<RangeSummary> summaries, int folds, boolean blocked) implements PeerReply {}
+
+    /**
+     * Of all records from the start of a request up to a key. Owners with equal summaries hold equal records there.
+     *
+     * @param lastSortKey null for the end of the range
+     * @param count of the keys that have a value
+     */
+    record RangeSummary(@Nullable Bytes lastSortKey, long digest, long count) {}
+
+    /**
      * To {@link PeerRequest.Vouch}, from one member or for a whole cluster.
      *
      * @param floor the lowest among them
@@ -154,6 +172,9 @@ public sealed interface PeerReply {
     record ChangesListed(
             List<ListedChange> changes, ChangeCursor.LogPosition coveredTo, boolean atEnd, long ring, int wallSeconds)
             implements PeerReply {}
+
+    /** To {@link PeerRequest.CountLocks}. */
+    record LocksCounted(LockCensus.MemberLocks locks) implements PeerReply {}
 
     /** To {@link PeerRequest.RaiseFloor}: the version that the floor has to pass, and the floor. */
     record FloorWatched(long above, long floor) implements PeerReply {}
@@ -207,11 +228,8 @@ public sealed interface PeerReply {
     record StepTaken(Result<TransactionStep.StepAnswer> result) implements PeerReply {
         @Override
         public long valueBytes() {
-            return result.match(
-                    answer -> answer instanceof TransactionStep.Locked locked && locked.read() != null
-                            ? bytesOf(locked.read().object())
-                            : 0L,
-                    failure -> 0L);
+            GetAnswer read = result.match(TransactionStep.StepAnswer::read, failure -> null);
+            return read == null ? 0 : bytesOf(read.object());
         }
     }
 

@@ -15,6 +15,7 @@ import dev.quorate.core.ring.RingUpdate;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -402,9 +403,7 @@ public sealed interface PeerRequest {
     record TakeStep(Key key, TransactionStep step, long rowEpoch) implements Keyed {
         @Override
         public long valueBytes() {
-            return step instanceof TransactionStep.Lock lock && lock.write() != null
-                    ? lock.write().value().length()
-                    : 0;
+            return step.valueBytes();
         }
     }
 
@@ -472,11 +471,33 @@ public sealed interface PeerRequest {
     }
 
     /**
+     * Summarise the records of one group from the start of a range (queries.md Q11). The first six are those of {@link QueryPage}.
+     *
+     * @param passesValues otherwise the summaries end before the first key that has a value
+     * @param folds whether the answer may leave out the summaries within a fold
+     * @param nowMillis the coordinator's time, which decides what has expired
+     * @param marginMillis the summaries end before a linearizable value that expires within this time
+     */
+    record QuerySpans(
+            Key key,
+            long rowEpoch,
+            Bytes from,
+            @Nullable Bytes endExclusive,
+            boolean reverse,
+            boolean durable,
+            boolean passesValues,
+            boolean folds,
+            long nowMillis,
+            long marginMillis)
+            implements Keyed {}
+
+    /**
      * Send the matching entries of the change log after a position, with the present records of their keys.
      *
      * @param sinceRing of the bucket's feed
      * @param position {@link #AT_END} asks only where the log ends
      * @param horizonSeconds of the cursor
+     * @param withLocks also the entries of locks for writes
      */
     record ChangePage(
             int bucketId,
@@ -486,12 +507,23 @@ public sealed interface PeerRequest {
             KeyHash last,
             ChangeCursor.LogPosition position,
             int horizonSeconds,
-            int maxKeys)
+            int maxKeys,
+            boolean withLocks)
             implements PeerRequest {
         public static final ChangeCursor.LogPosition AT_END = new ChangeCursor.LogPosition(0, Long.MAX_VALUE);
 
         /** A page also ends after so many bytes for each of {@code maxKeys}. */
         public static final int BYTES_PER_KEY = 1024;
+    }
+
+    /**
+     * Say how many intents that write you have stored, for each bucket.
+     *
+     * @param pauseId names a pause of transactions; 0 for none
+     * @param pause begin that pause, and answer when the transactions under way have ended; zero ends it
+     */
+    record CountLocks(long pauseId, Duration pause) implements PeerRequest {
+        public static final CountLocks ONLY = new CountLocks(0, Duration.ZERO);
     }
 
     /** Steps of a collection. A node that gets one from a linked cluster takes it for its whole cluster. */

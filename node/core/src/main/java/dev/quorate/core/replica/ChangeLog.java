@@ -1,16 +1,19 @@
 package dev.quorate.core.replica;
 
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Compared;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.ChangeTable;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.ExpiryTable;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.CounterBase;
@@ -23,7 +26,7 @@ import dev.quorate.core.version.VersionedObject;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what one shard writes to its change log: changes, copies and expiries (changes.md X1, X5 and X7). Confined to the event loop. */
+/** Decides what one shard writes to its change log: changes, copies, expiries and locks (changes.md X1, X5, X7 and X13). Confined to the event loop. */
 public final class ChangeLog {
     /** The age of a record that has not changed since its feed was turned on. */
     private static final int LONG_AGO = 1;
@@ -38,7 +41,10 @@ public final class ChangeLog {
     private final ChangeTable table;
     private final ExpiryTable expiries;
     private final LoggedKeys loggedKeys = new LoggedKeys();
+    // Apart from the changes, since consumers skip the entry of a lock.
+    private final LoggedKeys loggedLocks = new LoggedKeys();
     private final Metrics.Counter logged;
+    private final Metrics.Counter locksLogged;
     private int loggedKeysSinceSeconds;
     private boolean suspended;
     private Runnable onGrowth = () -> {};
@@ -51,12 +57,13 @@ public final class ChangeLog {
         this.table = new ChangeTable(node.storage());
         this.expiries = new ExpiryTable(node.storage());
         this.logged = node.metrics().counter("changes_logged_total", "Entries added to the change log");
+        this.locksLogged = node.metrics().counter("changes_locks_total", "Locks of transactions logged for backups");
         node.metrics().gauge("changes_log_bytes", "Size of the change log", table::bytes);
         followRing();
         node.ring().onChange((before, now) -> {
             if (!before.buckets().equals(now.buckets())) {
                 // The entries of a feed that is turned off go, and no longer stand for later changes.
-                loggedKeys.clear();
+                forgetLoggedKeys();
             }
             followRing();
         });
@@ -102,7 +109,7 @@ public final class ChangeLog {
     /** While the log is suspended, it takes entries but serves no pages. */
     public void suspend(boolean suspends) {
         suspended = suspends;
-        loggedKeys.clear();
+        forgetLoggedKeys();
     }
 
     /** Whether a page may end at that stamp. One from a time that has been taken back would put the reader ahead of all entries to come. */
@@ -140,8 +147,17 @@ public final class ChangeLog {
         if (!feed.isOn()) {
             return record;
         }
+        if (LockCounts.locksForWrite(held, record)) {
+            logLock(batch, record.key(), hash);
+        }
         if (!digestChanged || !isChange(held, record)) {
-            return held == null || record.changedSeconds() != 0 ? record : record.changedAt(held.changedSeconds());
+            StoredRecord same =
+                    held == null || record.changedSeconds() != 0 ? record : record.changedAt(held.changedSeconds());
+            // A locked value does not expire, so its entry for that may have been dropped meanwhile.
+            if (held != null && RegisterState.isLocked(held.object())) {
+                expiries.add(batch, nextExpiry(same), hash);
+            }
+            return same;
         }
         int nowSeconds = nowSeconds();
         local.clockMark().coverFeedsIn(batch, 0);
@@ -150,7 +166,7 @@ public final class ChangeLog {
             logChange(batch, hash, record, nowSeconds);
         } else if (copiedSeconds >= nowSeconds - lifetimes.keptSeconds(feed)) {
             // The copy may be the only trace of a change that a consumer has not read (changes.md X5).
-            append(batch, hash, record, copiedSeconds);
+            append(batch, record.key(), hash, copiedSeconds);
         }
         // A time that is ahead of this node's clock could hide an expiry that is still to come here.
         StoredRecord dated = record.changedAt(copiedSeconds == 0 ? nowSeconds : Math.min(copiedSeconds, nowSeconds));
@@ -161,16 +177,14 @@ public final class ChangeLog {
         return dated;
     }
 
-    /** Whether a record with a new digest is logged, whoever sent it. Ballots alone change nothing that a client sees (changes.md X1). */
+    /** Whether a record with a new digest is logged, whoever sent it. Ballots and intents change nothing that a client sees (changes.md X1). */
     private static boolean isChange(@Nullable StoredRecord held, StoredRecord record) {
         if (!Ballots.areIn(record.object())) {
             return true;
         }
         RegisterState before = RegisterState.of(held == null ? null : held.object());
         RegisterState after = RegisterState.of(record.object());
-        // A locked value does not expire, so its entry for that may have been dropped meanwhile.
-        boolean expiresAgain = before.intent() != null && after.intent() == null && after.expires();
-        return before.version() != after.version() || before.expiryMillis() != after.expiryMillis() || expiresAgain;
+        return before.version() != after.version() || before.expiryMillis() != after.expiryMillis();
     }
 
     /** Logs a record that stays as it is, and commits the batch. Call it inside an update of the key. */
@@ -193,17 +207,48 @@ public final class ChangeLog {
     }
 
     private void logChange(WriteBatch batch, KeyHash hash, StoredRecord record, int nowSeconds) {
-        // A reader that does not know this log begins at a time, so an entry must not stand for much later changes.
-        if (Math.abs(nowSeconds - loggedKeysSinceSeconds) > lifetimes.marginSeconds() / 10) {
-            loggedKeysSinceSeconds = nowSeconds;
-            loggedKeys.clear();
-        }
+        forgetOldKeys(nowSeconds);
         if (loggedKeys.add(hash)) {
-            append(batch, hash, record, 0);
+            append(batch, record.key(), hash, 0);
         }
     }
 
-    private void append(WriteBatch batch, KeyHash hash, StoredRecord record, int copiedSeconds) {
+    private void logLock(WriteBatch batch, Key key, KeyHash hash) {
+        if (node.ring().state().allows(Feature.WHOLE_BACKUPS)) {
+            forgetOldKeys(nowSeconds());
+            if (loggedLocks.add(hash)) {
+                local.clockMark().coverFeedsIn(batch, 0);
+                append(batch, key, hash, ChangeTable.LogEntry.LOCK);
+            }
+        }
+    }
+
+    /** Usually adds nothing, since no reader has passed the entry of the stored intent. */
+    void logLockAgain(Key key, KeyHash hash) {
+        if (local.keyspace().feedOf(key.bucketId()).isOn()
+                && node.storage().refusal(Storage.WriteKind.REPLICA_MERGE) == null) {
+            WriteBatch batch = new WriteBatch();
+            logLock(batch, key, hash);
+            if (!batch.changes().isEmpty()) {
+                node.commitWithoutWaiting(batch);
+            }
+        }
+    }
+
+    /** A reader that does not know this log begins at a time, so an entry must not stand for much later changes. */
+    private void forgetOldKeys(int nowSeconds) {
+        if (Math.abs(nowSeconds - loggedKeysSinceSeconds) > lifetimes.marginSeconds() / 10) {
+            loggedKeysSinceSeconds = nowSeconds;
+            forgetLoggedKeys();
+        }
+    }
+
+    private void forgetLoggedKeys() {
+        loggedKeys.clear();
+        loggedLocks.clear();
+    }
+
+    private void append(WriteBatch batch, Key key, KeyHash hash, int copiedSeconds) {
         // Each loop has stamps of its own, so a page can end after any entry.
         long time = clock.next();
         long stamp =
@@ -211,8 +256,8 @@ public final class ChangeLog {
         clock.startAt(stamp);
         local.clockMark().coverIn(batch);
         // The stamp is this node's time, so a late write lands ahead of every reader (changes.md X1).
-        table.add(batch, new ChangeTable.LogEntry(record.key(), hash, stamp, copiedSeconds));
-        logged.increment();
+        table.add(batch, new ChangeTable.LogEntry(key, hash, stamp, copiedSeconds));
+        (copiedSeconds == ChangeTable.LogEntry.LOCK ? locksLogged : logged).increment();
         onGrowth.run();
     }
 
@@ -220,7 +265,7 @@ public final class ChangeLog {
     void closeAt(long stamp) {
         clock.startAt(stamp);
         // A reader may pass the present entries, so their keys must be logged again when they change (changes.md X1).
-        loggedKeys.clear();
+        forgetLoggedKeys();
         WriteBatch batch = new WriteBatch();
         local.clockMark().coverIn(batch);
         coverFeeds(batch);

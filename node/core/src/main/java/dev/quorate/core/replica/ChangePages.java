@@ -131,7 +131,10 @@ public final class ChangePages {
         private boolean matches(LogEntry entry) {
             byte[] key = entry.key().bytes().unsafeArray();
             byte[] prefix = request.prefix().unsafeArray();
-            return (entry.copiedSeconds() == 0 || entry.copiedSeconds() >= deliveredBeforeSeconds)
+            boolean wanted = entry.isLock()
+                    ? request.withLocks()
+                    : entry.copiedSeconds() == 0 || entry.copiedSeconds() >= deliveredBeforeSeconds;
+            return wanted
                     && entry.hash().compareTo(request.first()) >= 0
                     && entry.hash().compareTo(request.last()) <= 0
                     && Arrays.equals(key, 0, Math.min(key.length, prefix.length), prefix, 0, prefix.length);

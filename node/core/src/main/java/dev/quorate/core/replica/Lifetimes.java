@@ -251,7 +251,7 @@ public final class Lifetimes {
 
     /** For how long the entries of a feed stay (changes.md X9). */
     public long keptSeconds(ChangeFeed feed) {
-        return feed.retentionSeconds() + 2L * marginSeconds();
+        return feed.reachSeconds() + 2L * marginSeconds();
     }
 
     private long endedKeptSeconds(ChangeFeed feed) {

@@ -70,6 +70,7 @@ public final class LocalReplica {
     private final ChangeLog changes;
     private final OrderRepair orderRepair;
     private final SnapshotHold snapshotHold;
+    private final LockCounts locks;
     private final RecentCalls calls;
     private final CallFences fences;
     private final GainedSlots gainedSlots;
@@ -126,7 +127,11 @@ public final class LocalReplica {
         this.orderRepair = new OrderRepair(this);
         records.consult(lost);
         this.snapshotHold = new SnapshotHold(node, keyspace);
-        records.beforeEachPut(snapshotHold::stored);
+        this.locks = new LockCounts(changes);
+        records.beforeEachPut((held, record) -> {
+            snapshotHold.stored(record.key());
+            locks.stored(held, record);
+        });
         this.calls = new RecentCalls(this);
         this.fences = new CallFences(node, config.maxTimeout());
         this.gainedSlots = new GainedSlots(node, range);
@@ -311,6 +316,10 @@ public final class LocalReplica {
 
     public SnapshotHold snapshotHold() {
         return snapshotHold;
+    }
+
+    public LockCounts locks() {
+        return locks;
     }
 
     public RecentCalls calls() {

@@ -62,6 +62,15 @@ public final class QueryPages {
         new PageRead(request, group, answer).list();
     }
 
+    /** Why this replica could miss keys of the group now; null if it has them all (queries.md Q4). */
+    static PeerReply.@Nullable Refusal refusalOf(LocalReplica local, PeerRequest.Keyed request, KeyHash group) {
+        if (local.keyspace().bucketOf(request.key()) == null
+                || !local.node().time().isKnown()) {
+            return PeerReply.Refusal.NOT_READY;
+        }
+        return ScanPages.refusal(local, request.key().bucketId(), HashRange.ofGroup(group), request.rowEpoch());
+    }
+
     /** The work for one request. */
     private final class PageRead {
         private final PeerRequest.QueryPage request;
@@ -253,11 +262,7 @@ public final class QueryPages {
         }
 
         private PeerReply.@Nullable Refusal refusal() {
-            if (local.keyspace().bucketOf(request.key()) == null || !node.time().isKnown()) {
-                return PeerReply.Refusal.NOT_READY;
-            }
-            HashRange hashes = HashRange.ofGroup(group);
-            return ScanPages.refusal(local, request.key().bucketId(), hashes, request.rowEpoch());
+            return refusalOf(local, request, group);
         }
 
         private void refuse(PeerReply.Refusal refusal) {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Bucket#compresses compress}.
  */
 public interface ValueCompression {
+    /** The cause to report after {@link #decompress} has returned null. */
+    String UNREADABLE = "a value cannot be decompressed with the dictionary of its bucket";
     /** Receives all buckets with their dictionaries, before the first value and whenever they change. */
     default void follow(List<Bucket> buckets) {}
 

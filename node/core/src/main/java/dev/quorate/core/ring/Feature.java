@@ -10,10 +10,18 @@ public enum Feature {
     OFFERS(12),
     /** A write that removes what its caller has not named needs the records of a majority, and {@code if_absent} those of R owners. */
     MAJORITY_REMOVALS(12),
+    /** Members count the locks of transactions and log them in feeds, and a backup can hold a feed and pause transactions. */
+    WHOLE_BACKUPS(12),
+    /** Queries pass deleted keys, and count keys, by summaries that the owners keep. */
+    SPAN_SUMMARIES(12),
     /** A counter keeps the number of a put apart from its increments. */
     COUNTER_BASES(12),
     /** A transaction locks its keys before it has a record, and is answered when that is chosen. */
-    COMMIT_IN_TWO_ROUNDS(12);
+    COMMIT_IN_TWO_ROUNDS(12),
+    /** A transaction may have conditions on values, keep an expiry, and have more than 128 keys. */
+    TRANSACTION_OPTIONS(12),
+    /** The keys that a transaction only checks or reads are read twice, and locked only if they meet a writer. */
+    CHECKS_WITHOUT_LOCKS(12);
 
     /** The lowest level at which this release runs, which is the highest of the previous release. */
     public static final int OLDEST_LEVEL = 11;

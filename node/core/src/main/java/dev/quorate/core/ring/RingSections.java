@@ -33,6 +33,7 @@ final class RingSections {
     private static final int SEPARATORS = 13;
     private static final int REPLACEMENTS = 14;
     private static final int ALWAYS_LOCAL = 15;
+    private static final int HELD_FEEDS = 16;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -87,7 +88,7 @@ final class RingSections {
             out.varint(USER_SOURCE);
             out.sized(state.users().source().encode());
         }
-        Bytes feeds = otherBuckets ? ChangeFeedCodec.encode(state.buckets()) : Bytes.EMPTY;
+        Bytes feeds = otherBuckets ? ChangeFeedCodec.encode(state.buckets(), false) : Bytes.EMPTY;
         if (!feeds.isEmpty()) {
             out.varint(CHANGE_FEEDS);
             out.sized(feeds);
@@ -113,6 +114,11 @@ final class RingSections {
             out.varint(ALWAYS_LOCAL);
             out.sized(ids.bytes());
         }
+        Bytes heldFeeds = otherBuckets ? ChangeFeedCodec.encode(state.buckets(), true) : Bytes.EMPTY;
+        if (!heldFeeds.isEmpty()) {
+            out.varint(HELD_FEEDS);
+            out.sized(heldFeeds);
+        }
     }
 
     /** Reads to the end of the input. */
@@ -120,7 +126,7 @@ final class RingSections {
         BucketCatalog formerBuckets = edit.buckets;
         boolean hasBuckets = false;
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, ALWAYS_LOCAL, "section");
+            tag = in.intBetween(tag + 1, HELD_FEEDS, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -134,13 +140,14 @@ final class RingSections {
                 case BUCKET_TYPES -> edit.buckets(withTypes(edit.buckets, section));
                 case BUCKET_EXTRAS -> edit.buckets(BucketExtrasCodec.decode(section, edit.buckets));
                 case USER_SOURCE -> edit.users(edit.users.withSource(UserSource.decode(section)));
-                case CHANGE_FEEDS -> edit.buckets(ChangeFeedCodec.decode(section, edit.buckets));
+                case CHANGE_FEEDS -> edit.buckets(ChangeFeedCodec.decode(section, edit.buckets, false));
                 case DROPPED_FIRST_VERSION ->
                     edit.buckets(edit.buckets.withDroppedFirstVersion(
                             section.between(1, Bucket.MAX_FIRST_VERSION, "first version of a dropped bucket")));
                 case SEPARATORS -> edit.buckets(SeparatorCodec.decode(section, edit.buckets));
                 case REPLACEMENTS -> edit.replacements(replacements(section));
                 case ALWAYS_LOCAL -> edit.buckets(withAlwaysLocal(edit.buckets, section));
+                case HELD_FEEDS -> edit.buckets(ChangeFeedCodec.decode(section, edit.buckets, true));
                 default -> throw in.malformed("section " + tag);
             }
             section.end();

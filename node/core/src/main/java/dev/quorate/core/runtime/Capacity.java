@@ -19,6 +19,9 @@ public final class Capacity {
     /** Kept here, since the queues of the server write it and the throttle of core reads it. */
     final QueueWaits queueWaits = new QueueWaits();
 
+    /** Kept here, since core sets it and the queues of the server read it. */
+    boolean transactionsPaused;
+
     private static final int PEER_SHARE = 2;
     private static final int ARRIVING_SHARE = 2;
     /** Answers under way to a client that reads them: normal in almost every pass of the loop. */
@@ -149,12 +152,21 @@ public final class Capacity {
         return held + size;
     }
 
+    /** Paused transactions put no load on the nodes, so the windows of their connections hold no others back meanwhile. */
+    public void pauseTransactions(boolean paused) {
+        transactionsPaused = paused;
+    }
+
     public Punctuality punctuality() {
         return punctuality;
     }
 
     public int operations() {
         return operations;
+    }
+
+    public long maxBytes() {
+        return maxBytes;
     }
 
     public long heldBytes() {

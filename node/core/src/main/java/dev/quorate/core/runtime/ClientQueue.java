@@ -160,7 +160,7 @@ public final class ClientQueue {
 
     /** Whether the next transaction has to wait, however many keys it has. */
     public boolean holdsBackTransactions() {
-        return transactions.window.holdsBack();
+        return !capacity.transactionsPaused && transactions.window.holdsBack();
     }
 
     /** Call when {@link WaitingCall#isHeldBack} may have become false. */

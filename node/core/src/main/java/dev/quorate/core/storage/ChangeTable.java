@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * the event loop.
  */
 public final class ChangeTable {
-    /** What one change can add to a batch: the longest key, and the trimmed stamps of all buckets. */
+    /** What one change can add to a batch: two entries with the longest key, and the trimmed stamps of all buckets. */
     public static final int MAX_BYTES_OF_A_CHANGE = 16 << 10;
 
     static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 256 << 10);
@@ -41,9 +41,16 @@ public final class ChangeTable {
 
     /**
      * @param stamp a hybrid time of this node that no other entry has
-     * @param copiedSeconds for a copy, when the record had changed on its sender; otherwise 0
+     * @param copiedSeconds for a copy, when the record had changed on its sender; otherwise 0 or {@link #LOCK}
      */
     public record LogEntry(Key key, KeyHash hash, long stamp, int copiedSeconds) {
+        /** Marks an entry that stands for a transaction's lock, and for no change. */
+        public static final int LOCK = -1;
+
+        public boolean isLock() {
+            return copiedSeconds == LOCK;
+        }
+
         private int bytes() {
             return ENTRY_BYTES + key.bytes().length();
         }

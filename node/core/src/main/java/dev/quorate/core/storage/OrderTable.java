@@ -53,6 +53,7 @@ public final class OrderTable {
 
     private final Storage storage;
     private final OrderKeys orderKeys;
+    private final SpanCache spans;
     private final UnlistedLeaves unlisted;
     // Damaged entries that a repair will drop, unless it finds that a record needs their place.
     private final SortedSet<Bytes> condemned = new TreeSet<>();
@@ -60,7 +61,8 @@ public final class OrderTable {
 
     OrderTable(Storage storage, OrderKeys orderKeys, Metrics metrics) {
         this.storage = storage;
-        this.unlisted = new UnlistedLeaves(storage);
+        this.spans = new SpanCache(metrics);
+        this.unlisted = new UnlistedLeaves(storage, spans);
         this.orderKeys = orderKeys;
         this.damaged = metrics.counter(
                 "order_listings_damaged_total", "Listings of the table order that met a wrong checksum");
@@ -68,6 +70,18 @@ public final class OrderTable {
 
     public UnlistedLeaves unlisted() {
         return unlisted;
+    }
+
+    public SpanCache spans() {
+        return spans;
+    }
+
+    /** The record of this key is being stored or erased. */
+    void changed(Key key) {
+        OrderKey entry = spans.isEmpty() ? null : orderKeys.of(key);
+        if (entry != null) {
+            spans.changed(entry);
+        }
     }
 
     /** Adds the entry of a key to the batch, if its bucket has a separator. */

@@ -70,7 +70,7 @@ public final class ReplicaTable {
     private @Nullable Journal journal;
     private SoleCopies soleCopies = SoleCopies.NONE;
     private Runnable afterRead = () -> {};
-    private Consumer<Key> beforePut = key -> {};
+    private BiConsumer<@Nullable StoredRecord, StoredRecord> beforePut = (held, record) -> {};
 
     public ReplicaTable(
             Storage storage,
@@ -101,7 +101,8 @@ public final class ReplicaTable {
         afterRead = listener;
     }
 
-    public void beforeEachPut(Consumer<Key> listener) {
+    /** The listener receives the record that is replaced, or null, and the new one. */
+    public void beforeEachPut(BiConsumer<@Nullable StoredRecord, StoredRecord> listener) {
         beforePut = listener;
     }
 
@@ -144,6 +145,11 @@ public final class ReplicaTable {
     public CompletionStage<Storage.Durable> barrier(KeyHash hash) {
         CompletionStage<Storage.Durable> durable = storage.barrier();
         return forwarder == null ? durable : forwarder.unchanged(hash, durable);
+    }
+
+    /** Whether changes go on to the receiver of a slot, which the barrier of storage does not cover. */
+    public boolean isForwarding() {
+        return forwarder != null;
     }
 
     /** Whether the present record of a linearizable key needs no {@link #barrier}. */
@@ -252,7 +258,7 @@ public final class ReplicaTable {
             KeyHash hash, @Nullable StoredRecord held, StoredRecord next, WriteBatch batch) {
         LeafDelta delta = delta(hash, held, next);
         StoredRecord record = journal == null ? next : journal.note(batch, hash, held, next, delta != null);
-        put(batch, hash, record);
+        put(batch, hash, held, record);
         Check.state(held == null || held.key().equals(record.key()), "a record replaces that of another key");
         hints.index(batch, hash, held, record);
         due.index(batch, hash, held, record);
@@ -287,6 +293,7 @@ public final class ReplicaTable {
         }
         hints.index(batch, hash, held, null);
         changes[indexOf(hash)]++;
+        order.changed(held.key());
         order.delete(batch, held.key());
         addToLeaf(batch, hash, held, null, delta(hash, held, null));
         return joint.commit(hash, batch);
@@ -307,13 +314,14 @@ public final class ReplicaTable {
      * to be computed again.
      */
     public CompletionStage<Storage.Durable> replaceDamaged(KeyHash hash, @Nullable StoredRecord next) {
+        order.spans().forgetAll();
         WriteBatch batch = new WriteBatch();
         StoredRecord record = journal == null || next == null ? next : journal.note(batch, hash, null, next, true);
         if (record == null) {
             changes[indexOf(hash)]++;
             batch.andDelete(Table.DATA, hash.toBytes());
         } else {
-            put(batch, hash, record);
+            put(batch, hash, null, record);
         }
         hints.index(batch, hash, null, record);
         if (record != null) {
@@ -328,9 +336,10 @@ public final class ReplicaTable {
         return forwarder == null || record == null ? durable : forwarder.changed(hash, record, durable);
     }
 
-    private void put(WriteBatch batch, KeyHash hash, StoredRecord record) {
+    private void put(WriteBatch batch, KeyHash hash, @Nullable StoredRecord held, StoredRecord record) {
         changes[indexOf(hash)]++;
-        beforePut.accept(record.key());
+        beforePut.accept(held, record);
+        order.changed(record.key());
         emptyLeaves.stored(hash);
         batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
     }

@@ -14,13 +14,15 @@ public final class UnlistedLeaves {
     private static final Bytes KEY = Bytes.utf8("unlisted-leaves");
 
     private final Storage storage;
+    private final SpanCache spans;
     private final BitSet leaves = new BitSet();
     // Those that were added since their last repair began, which may have passed the new gap already.
     private final BitSet addedSinceRepair = new BitSet();
     private boolean stored = true;
     private Runnable listener = () -> {};
 
-    UnlistedLeaves(Storage storage) {
+    UnlistedLeaves(Storage storage, SpanCache spans) {
+        this.spans = spans;
         this.storage = storage;
     }
 
@@ -67,6 +69,7 @@ public final class UnlistedLeaves {
         stored &= leaves.get(leaf);
         leaves.set(leaf);
         addedSinceRepair.set(leaf);
+        spans.forgetAll();
         listener.run();
     }
 

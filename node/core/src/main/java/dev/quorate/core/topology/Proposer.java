@@ -7,6 +7,7 @@ import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -264,7 +265,7 @@ final class Proposer {
         private @Nullable RingState also;
 
         private final SortedMap<NodeId, Promise> promises = new TreeMap<>();
-        /** Voters that this change removes. */
+        /** Voters that this change removes, or whose disks it gives up. */
         private final SortedSet<NodeId> leaving = new TreeSet<>();
 
         private final SortedSet<NodeId> accepted = new TreeSet<>();
@@ -439,9 +440,7 @@ final class Proposer {
             }
             Change.Step step = work.change.on(agreed);
             if (step instanceof Change.Step.To to) {
-                // Voters that the change removes do not count in its prepare, so that the others can go on without
-                // them.
-                if (leaving.addAll(removedVoters(agreed, to.next()))) {
+                if (leaving.addAll(lostVoters(agreed, to.next()))) {
                     prepare();
                     return;
                 }
@@ -458,17 +457,23 @@ final class Proposer {
         }
 
         /**
-         * Removed voters may never answer again. There must be a majority without them too, or no further change would
-         * be possible.
+         * The voters that do not count in the prepare of a change, since they never vote again with what they know now. The others must be a majority
+         * without them, or no further change would be possible (rules.md A19).
          */
-        private static List<NodeId> removedVoters(RingState before, RingState after) {
+        private List<NodeId> lostVoters(RingState before, RingState after) {
             List<NodeId> out = new ArrayList<>();
             for (NodeId voter : votersOf(List.of(before))) {
-                if (before.isActive(voter) && !after.isActive(voter)) {
+                boolean removed = before.isActive(voter) && !after.isActive(voter);
+                if (removed || (promises.containsKey(voter) && losesDisk(voter, before, after))) {
                     out.add(voter);
                 }
             }
             return out;
+        }
+
+        private static boolean losesDisk(NodeId voter, RingState before, RingState after) {
+            NodeEntry former = before.node(voter);
+            return former != null && after.hasReplaced(voter, former.uuid());
         }
 
         /**

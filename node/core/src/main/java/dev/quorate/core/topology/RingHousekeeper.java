@@ -311,6 +311,10 @@ final class RingHousekeeper {
         if (split.on(ring) instanceof Change.Step.To) {
             return split;
         }
+        Change lapse = FeedHolds.lapse(Topology.nowSeconds(context));
+        if (lapse.on(ring) instanceof Change.Step.To) {
+            return lapse;
+        }
         if (ring.version().equals(balanced)) {
             return null;
         }

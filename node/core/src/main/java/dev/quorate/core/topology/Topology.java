@@ -62,9 +62,13 @@ public final class Topology {
         this.feedRestarts = new FeedRestarts(context, keeper, proposer);
         this.planner = new Planner(buckets);
         this.configured = List.copyOf(buckets);
-        this.bucketChanges = new BucketChanges(configured, () ->
-                (int) Math.max(1, context.clock().wallMillis() / 1000 - Sibling.EPOCH_SECONDS));
+        this.bucketChanges = new BucketChanges(configured, () -> nowSeconds(context));
         this.housekeeper = new RingHousekeeper(context, keeper, proposer, planner);
+    }
+
+    /** Since 2020. */
+    static int nowSeconds(NodeContext context) {
+        return (int) Math.max(1, context.clock().wallMillis() / 1000 - Sibling.EPOCH_SECONDS);
     }
 
     /**
@@ -428,6 +432,11 @@ public final class Topology {
     public void updateBucket(
             String name, UnaryOperator<Bucket> settings, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(bucketChanges.update(name, settings), timeout, done);
+    }
+
+    /** Keeps the feeds of exactly these buckets on for that backup, until it calls again or its holds lapse. */
+    public void holdFeeds(long backup, List<String> buckets, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(FeedHolds.set(backup, buckets, configured, nowSeconds(context)), timeout, done);
     }
 
     /** Makes all cursors of these buckets expire. */

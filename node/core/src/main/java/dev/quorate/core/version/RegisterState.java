@@ -163,6 +163,11 @@ public record RegisterState(
         return isPresent() && expiryMillis != ExpiryTimes.NEVER;
     }
 
+    /** Whether a chosen state may be shown without a get, which alone waits for an intent and ends a value (consensus.md P10). */
+    public boolean isSettledAt(long nowMillis) {
+        return intent == null && !(expires() && expiryMillis <= nowMillis);
+    }
+
     /** Whether it has a value, expired or not. */
     public boolean isPresent() {
         return kind != Sibling.Content.TOMBSTONE;

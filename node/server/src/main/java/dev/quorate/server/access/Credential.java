@@ -2,6 +2,7 @@ package dev.quorate.server.access;
 
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientPause;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
@@ -131,6 +132,20 @@ public final class Credential {
     public @Nullable Denial objectionTo(ClientChanges changes) {
         User known = user();
         return known != null && Permissions.allow(known, changes) ? null : denial("watch", false, changes.bucket());
+    }
+
+    public @Nullable Denial objectionTo(ClientPause pause) {
+        User known = user();
+        return known != null && Permissions.allow(known, pause)
+                ? null
+                : denial("watch the transactions of", false, Right.ALL_BUCKETS);
+    }
+
+    public @Nullable Denial objectionToHold() {
+        User known = user();
+        return known != null && Permissions.mayBackUp(known)
+                ? null
+                : denial("hold the feeds of", false, Right.ALL_BUCKETS);
     }
 
     private Denial denial(String verb, boolean write, String bucket) {

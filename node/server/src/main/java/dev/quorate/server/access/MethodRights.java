@@ -49,7 +49,9 @@ public final class MethodRights {
                 "Query",
                 "Changes",
                 "TransactWrite",
-                "TransactGet");
+                "TransactGet",
+                "PauseTransactions",
+                "HoldChanges");
         put("quorate.kv.v1.TopologyService", Need.ANY_RIGHT, "GetTopology");
 
         admin("AutoscaleService", Need.ADMIN, "GetAutoscale");

@@ -6,6 +6,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import dev.quorate.core.operation.ClientTransaction;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,6 +43,11 @@ public final class BoundedStatus {
         ErrorInfo.Builder info = ErrorInfo.newBuilder().setReason(reason).setDomain(DOMAIN);
         int cost = 0;
         for (Map.Entry<String, String> detail : details.entrySet()) {
+            if (detail.getKey().equals(ClientTransaction.FAILED)) {
+                // Programs need all of it. It has at most 4 KiB, and comes with a short message.
+                info.putMetadata(detail.getKey(), detail.getValue());
+                continue;
+            }
             String value = shorten(detail.getValue());
             cost += cost(detail.getKey(), false) + cost(value, false);
             if (cost <= DETAILS_COST) {

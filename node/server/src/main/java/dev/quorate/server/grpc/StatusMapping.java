@@ -648,6 +648,13 @@ public final class StatusMapping {
         String condition = d.or("condition", "");
         return switch (condition) {
             case "if_absent", "if_present" -> condition + " was set, and the key " + state + ". Nothing was written.";
+            case "if_value" ->
+                "if_value was set, and the key " + (version.equals("0") ? state : "has another value")
+                        + ". Nothing was written.";
+            case "at_least", "at_most" ->
+                condition + " is " + d.or("bound", "set") + ", and adding " + d.or("amount", "the amount") + " to "
+                        + d.or("number", "the number") + " would give "
+                        + (condition.equals("at_least") ? "less" : "more") + ". Nothing was written.";
             default ->
                 "The key has changed since " + (condition.equals("if_version") ? "that version" : "the context")
                         + " was read, and now " + state + ". Nothing was written: read the key again.";

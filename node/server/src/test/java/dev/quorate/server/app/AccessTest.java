@@ -35,9 +35,11 @@ import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
+import dev.quorate.proto.kv.v1.HoldChangesRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
+import dev.quorate.proto.kv.v1.PauseTransactionsRequest;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
@@ -392,6 +394,16 @@ class AccessTest {
                         .setAllBuckets(true)
                         .setPrefix(KEY)
                         .build())))
+                .isEqualTo(all);
+        // An export of some keys may count the locks of its bucket. The other calls of a backup concern all buckets.
+        PauseTransactionsRequest.Builder count = PauseTransactionsRequest.newBuilder();
+        assertThat(outcome(() -> kv.pauseTransactions(count.build()))).isEqualTo(all);
+        assertThat(outcome(() -> kv.pauseTransactions(count.addBuckets("carts").build())))
+                .isEqualTo(credential.equals("other prefix") ? SERVED : read);
+        assertThat(outcome(() -> kv.pauseTransactions(count.setPauseId(1).build())))
+                .isEqualTo(all);
+        assertThat(outcome(() -> kv.holdChanges(
+                        HoldChangesRequest.newBuilder().setBackupId(1).build())))
                 .isEqualTo(all);
     }
 

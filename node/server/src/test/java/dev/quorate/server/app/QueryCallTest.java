@@ -120,6 +120,37 @@ class QueryCallTest {
     }
 
     @Test
+    void aCountListsNoKeysIgnoresTheLimitAndLeavesOutDeletedKeys() {
+        for (int number = 100; number < 300; number++) {
+            put("jobs/" + number, "job");
+        }
+        for (var entry : kv().query(query("jobs/").setLimit(10).build()).getEntriesList()) {
+            kv().delete(DeleteRequest.newBuilder()
+                    .setBucket("messages")
+                    .setKey(entry.getKey())
+                    .setContext(entry.getContext())
+                    .build());
+        }
+
+        assertThat(count(query("jobs/").setLimit(1))).isEqualTo(190);
+        assertThat(count(query("jobs/").setEnd(utf8("jobs/250")).setReverse(true)))
+                .isEqualTo(140);
+        assertThat(count(query("none/"))).isZero();
+    }
+
+    private long count(QueryRequest.Builder request) {
+        long count = 0;
+        do {
+            QueryResponse page =
+                    kv().query(request.setCountOnly(true).setKeysOnly(true).build());
+            assertThat(page.getEntriesList()).isEmpty();
+            count += page.getCount();
+            request.setAfter(page.getResumeAfter());
+        } while (!request.getAfter().isEmpty());
+        return count;
+    }
+
+    @Test
     void theContextOfAnEntryDeletesItsKey() {
         put("chat9/1", "text");
         var entry = kv().query(query("chat9/").build()).getEntries(0);

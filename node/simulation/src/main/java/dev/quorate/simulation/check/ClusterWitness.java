@@ -164,6 +164,9 @@ final class ClusterWitness implements ClusterObserver {
     @Override
     public void answered(SimProcess process, PeerRequest request, PeerReply reply) {
         records.answered(process, request, reply);
+        if (reply instanceof PeerReply.GroupSummarized) {
+            order.checkSpans(process);
+        }
         if (!(reply instanceof PeerReply.Refused)) {
             disks.handles(process.machine(), request);
         }

@@ -1,11 +1,15 @@
 package dev.quorate.simulation.check;
 
+import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.ring.KeyHasher;
+import dev.quorate.core.storage.ObjectDigest;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.CorruptRecordException;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimDisk;
@@ -13,6 +17,7 @@ import dev.quorate.simulation.world.SimProcess;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,6 +28,7 @@ import java.util.TreeSet;
  * <ul>
  *   <li>I50: a record lies under the first 4 bytes of its group's hash and the last 12 of its key's
  *   <li>I51: after each crash and at the end, every record has its entry in the table {@code order}, and only damage leaves an entry without a record
+ *   <li>I52: each summary that a node keeps has the digest of the records in its span
  * </ul>
  */
 final class OrderWitness {
@@ -99,8 +105,44 @@ final class OrderWitness {
                 disk.table(Table.ORDER).keySet());
     }
 
+    /** Call between two tasks, or at an answer. */
+    void checkSpans(SimProcess process) {
+        Map<Bytes, Bytes> records = process.storage().content(Table.DATA);
+        for (Shard shard : process.core().shards()) {
+            shard.replica().records().order().spans().forEach((group, span) -> {
+                if (digestOf(records, group, span.range()).stream().anyMatch(digest -> digest != span.digest())) {
+                    findings.violated("I52", group.toString(), process.name() + " keeps a wrong " + span);
+                }
+            });
+        }
+    }
+
+    /** Empty if a record is damaged, which its summary need not be. */
+    private OptionalLong digestOf(Map<Bytes, Bytes> records, KeyHash group, Storage.KeyRange sortKeys) {
+        ObjectDigest digests = new ObjectDigest(cluster.settings().hashSeed());
+        long digest = 0;
+        for (Map.Entry<Bytes, Bytes> entry : entries.entrySet()) {
+            byte[] at = entry.getValue().unsafeArray();
+            Bytes record = records.get(entry.getKey());
+            if (record != null
+                    && KeyHash.fromBytes(Bytes.owning(Arrays.copyOf(at, KeyHash.LENGTH)))
+                            .equals(group)
+                    && sortKeys.contains(Bytes.owning(Arrays.copyOfRange(at, KeyHash.LENGTH, at.length)))) {
+                try {
+                    digest ^= digests.of(
+                            KeyHash.fromBytes(entry.getKey()),
+                            codec.decode(record).object());
+                } catch (CorruptRecordException damaged) {
+                    return OptionalLong.empty();
+                }
+            }
+        }
+        return OptionalLong.of(digest);
+    }
+
     void finish() {
         for (SimProcess process : cluster.serving()) {
+            checkSpans(process);
             compare(
                     process.name() + " ends",
                     process.storage().content(Table.DATA).keySet(),

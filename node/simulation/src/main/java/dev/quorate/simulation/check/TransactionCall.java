@@ -26,13 +26,33 @@ public final class TransactionCall {
 
     /**
      * @param condition the value that the key must have, or one of the constants
+     * @param least with {@code most}, it bounds the value that the key has before an increment
      * @param life null if the new value does not expire
+     * @param keepsLife whether a put leaves the expiry of a present key as it is
      */
     public record Access(
             int key,
             long condition,
+            long least,
+            long most,
             Change change,
-            @Nullable Duration life) {}
+            @Nullable Duration life,
+            boolean keepsLife) {
+        public Access(int key, long condition, Change change, @Nullable Duration life) {
+            this(key, condition, 0, Long.MAX_VALUE, change, life, false);
+        }
+
+        Access withoutChange() {
+            return new Access(key, condition, least, most, Change.NONE, null, false);
+        }
+    }
+
+    /** Why an access was refused. */
+    public enum AccessFault {
+        CONDITION,
+        TOO_LOW,
+        TOO_HIGH
+    }
 
     final List<Access> accesses;
     final long bit;
@@ -45,6 +65,8 @@ public final class TransactionCall {
 
     /** The access whose condition has failed. */
     int refused;
+
+    AccessFault objection = AccessFault.CONDITION;
 
     TransactionCall(List<Access> accesses, long bit, long startNanos) {
         this.accesses = List.copyOf(accesses);
@@ -71,8 +93,9 @@ public final class TransactionCall {
         end(RegisterCall.Ending.DONE, nowNanos);
     }
 
-    public void refused(int access, long nowNanos) {
+    public void refused(int access, AccessFault why, long nowNanos) {
         refused = access;
+        objection = why;
         end(RegisterCall.Ending.CONDITION_FAILED, nowNanos);
     }
 
@@ -98,6 +121,8 @@ public final class TransactionCall {
     public String toString() {
         return startNanos / 1000 + ".." + (isAnswered() ? endNanos / 1000 + "us " : " ") + accesses + " with " + bit
                 + ": " + ending
-                + (ending == RegisterCall.Ending.CONDITION_FAILED ? " at " + refused : " found " + found);
+                + (ending == RegisterCall.Ending.CONDITION_FAILED
+                        ? " at " + refused + " by " + objection
+                        : " found " + found);
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.simulation.check;
 
 import dev.quorate.core.model.Check;
 import dev.quorate.simulation.check.TransactionCall.Access;
+import dev.quorate.simulation.check.TransactionCall.AccessFault;
 import dev.quorate.simulation.check.TransactionCall.Change;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,15 @@ public final class TransactionHistory {
             return claimed == TransactionCall.ANY
                     || (claimed == TransactionCall.PRESENT ? value != 0 : value == claimed);
         }
+
+        /** Null if the access is in order. */
+        @Nullable
+        AccessFault objectionTo(Access access) {
+            if (!holds(access.condition())) {
+                return AccessFault.CONDITION;
+            }
+            return value < access.least() ? AccessFault.TOO_LOW : value > access.most() ? AccessFault.TOO_HIGH : null;
+        }
     }
 
     private record Position(BitSet left, List<Cell> cells) {}
@@ -46,6 +57,22 @@ public final class TransactionHistory {
         TransactionCall call = new TransactionCall(accesses, changes ? 1L << writes++ : 0, nowNanos);
         calls.add(call);
         return call;
+    }
+
+    /** Each of these objections was true at some moment of the call. The other accesses were in order, all at one moment. */
+    public void refused(TransactionCall call, SortedMap<Integer, AccessFault> objections, long nowNanos) {
+        objections.forEach(
+                (access, why) -> (access.equals(objections.firstKey()) ? call : beginLook(call.accesses, call))
+                        .refused(access, why, nowNanos));
+        List<Access> others = IntStream.range(0, call.accesses.size())
+                .filter(access -> !objections.containsKey(access))
+                .mapToObj(call.accesses::get)
+                .toList();
+        beginLook(others, call).succeeded(Collections.nCopies(others.size(), TransactionCall.ANY), nowNanos);
+    }
+
+    private TransactionCall beginLook(List<Access> accesses, TransactionCall during) {
+        return begin(accesses.stream().map(Access::withoutChange).toList(), during.startNanos);
     }
 
     public int writes() {
@@ -123,13 +150,13 @@ public final class TransactionHistory {
         private @Nullable List<Cell> after(TransactionCall call, List<Cell> cells) {
             if (call.ending == RegisterCall.Ending.CONDITION_FAILED) {
                 Access refused = call.accesses.get(call.refused);
-                return cells.get(refused.key()).holds(refused.condition()) ? null : cells;
+                return cells.get(refused.key()).objectionTo(refused) == call.objection ? cells : null;
             }
             List<Cell> next = new ArrayList<>(cells);
             for (int i = 0; i < call.accesses.size(); i++) {
                 Access access = call.accesses.get(i);
                 Cell cell = cells.get(access.key());
-                if (!cell.holds(access.condition()) || !cell.holds(call.found.get(i))) {
+                if (cell.objectionTo(access) != null || !cell.holds(call.found.get(i))) {
                     return null;
                 }
                 long until = access.life() == null
@@ -139,7 +166,9 @@ public final class TransactionHistory {
                         access.key(),
                         switch (access.change()) {
                             case NONE -> cell;
-                            case PUT -> new Cell(call.bit, until);
+                            case PUT ->
+                                new Cell(
+                                        call.bit, access.keepsLife() && cell.value != 0 ? cell.livesUntilNanos : until);
                             case INCREMENT ->
                                 new Cell(cell.value + call.bit, cell.value == 0 ? until : cell.livesUntilNanos);
                             case DELETE -> Cell.ABSENT;

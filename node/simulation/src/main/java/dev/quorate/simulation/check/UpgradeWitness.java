@@ -74,6 +74,9 @@ final class UpgradeWitness {
         if (ofOffers && !ring.latest().allows(Feature.OFFERS)) {
             violated(message.from() + " sent " + request + " below the level of offers");
         }
+        if (request instanceof PeerRequest.QuerySpans && !ring.latest().allows(Feature.SPAN_SUMMARIES)) {
+            violated(message.from() + " sent " + request + " below the level of summaries");
+        }
         if (isOfTwoRoundCommit(request) && !ring.latest().allows(Feature.COMMIT_IN_TWO_ROUNDS)) {
             violated(message.from() + " sent " + request + " below the level of the commit in two rounds");
         }

@@ -48,14 +48,15 @@ final class QueryingClient {
         int end = random.chance(0.6) ? keys.size() : first + random.nextInt(keys.size() - first + 1);
         // The history of siblings can only judge values.
         boolean keysOnly = bucket.type() != BucketType.SIBLINGS && random.chance(0.25);
-        new Paging(cluster, first, end, random.chance(0.5), keysOnly, false).ask(Bytes.EMPTY, 1);
+        new Paging(cluster, first, end, random.chance(0.5), keysOnly, random.chance(0.3), false).ask(Bytes.EMPTY, 1);
     }
 
     /** Begins a query in each direction, which the healed cluster has to answer to its end. */
     void queryAtRest(SimCluster cluster) {
         for (boolean reverse : List.of(false, true)) {
-            unfinishedAtRest++;
-            new Paging(cluster, 0, keys.size(), reverse, false, true).ask(Bytes.EMPTY, 1);
+            unfinishedAtRest += 2;
+            new Paging(cluster, 0, keys.size(), reverse, false, false, true).ask(Bytes.EMPTY, 1);
+            new Paging(cluster, 0, keys.size(), reverse, true, true, true).ask(Bytes.EMPTY, 1);
         }
     }
 
@@ -72,12 +73,21 @@ final class QueryingClient {
         private final boolean reverse;
         private final Comparator<Bytes> order;
         private final boolean keysOnly;
+        private final boolean countOnly;
         private final boolean atRest;
         private final int limit = random.pick(List.of(1, 1, 2, 3, 0));
         // The number of the call whose answer is awaited. Earlier ones have been given up.
         private int calls;
 
-        Paging(SimCluster cluster, int first, int endExclusive, boolean reverse, boolean keysOnly, boolean atRest) {
+        Paging(
+                SimCluster cluster,
+                int first,
+                int endExclusive,
+                boolean reverse,
+                boolean keysOnly,
+                boolean countOnly,
+                boolean atRest) {
+            this.countOnly = countOnly;
             this.cluster = cluster;
             this.inRange = keys.subList(first, endExclusive);
             this.start = first == 0 ? Bytes.EMPTY : keys.get(first).name();
@@ -92,7 +102,7 @@ final class QueryingClient {
 
         void ask(Bytes after, int attempt) {
             int call = ++calls;
-            PageCall begun = new PageCall(cluster, stage.world().now(), keysOnly, atRest);
+            PageCall begun = new PageCall(cluster, stage.world().now(), keysOnly || countOnly, atRest);
             OptionalInt none = OptionalInt.empty();
             ClientQuery query = new ClientQuery(
                     bucket.name(),
@@ -103,6 +113,7 @@ final class QueryingClient {
                     after,
                     limit,
                     keysOnly,
+                    countOnly,
                     Consistency.DEFAULT,
                     none,
                     none,
@@ -131,6 +142,10 @@ final class QueryingClient {
                     .filter(key -> isBehind(after, key.name()) && (resume.isEmpty() || !isBehind(resume, key.name())))
                     .sorted(Comparator.comparing(QueriedKey::name, order))
                     .toList();
+            if (countOnly) {
+                counted(call, covered, page);
+                covered = List.of();
+            }
             List<ScannedKey> shown = page.keys();
             int matched = 0;
             for (QueriedKey key : covered) {
@@ -149,6 +164,19 @@ final class QueryingClient {
                 stage.calls().met(reverse ? "queries_backwards" : "queries_forwards");
                 stage.calls().met("queries_of_" + bucket.type().text());
                 unfinishedAtRest -= atRest ? 1 : 0;
+            }
+        }
+
+        /** A count tells of each key only if it is 0, or has them all. The history of siblings can only judge values and their absence. */
+        private void counted(PageCall call, List<QueriedKey> covered, QueryAnswer page) {
+            stage.calls().met("query_counts");
+            if (page.count() > covered.size()) {
+                violated("a page counts " + page.count() + " of " + covered.size() + " keys");
+            } else if (page.count() == 0) {
+                covered.forEach(key -> key.covered(call, null));
+            } else if (page.count() == covered.size() && bucket.type() != BucketType.SIBLINGS) {
+                covered.forEach(key ->
+                        key.covered(call, new ScannedKey(bucket.name(), key.name(), List.of(), Bytes.EMPTY, false, 0)));
             }
         }
 

@@ -66,6 +66,11 @@ final class TransactionCalls {
             this.then = then;
         }
 
+        /** Otherwise each attempt is a call of its own. */
+        private boolean writes() {
+            return transaction.actions().stream().anyMatch(action -> action.write() != null);
+        }
+
         void start() {
             stage.calls().countOperation();
             attempt();
@@ -104,8 +109,7 @@ final class TransactionCalls {
             loop.run(() ->
                     Watched.whenComplete(process.router().transact(transaction, timeout), loop, (result, never) -> {
                         if (result != null
-                                && !cluster.diesBeforeAnswering(
-                                        process, !transaction.reads() && result instanceof Result.Answered)
+                                && !cluster.diesBeforeAnswering(process, writes() && result instanceof Result.Answered)
                                 && cluster.reachesClients(machine)) {
                             stage.calls().later(0, () -> first.accept(result));
                         }
@@ -143,7 +147,7 @@ final class TransactionCalls {
                                             ? "refused"
                                             : failure.kind().nothingWritten() ? "not_begun" : "unknown"));
             then.accept(result);
-            if (!transaction.reads() && result.match(answer -> true, Request::isFinal) && random.chance(0.15)) {
+            if (writes() && result.match(answer -> true, Request::isFinal) && random.chance(0.15)) {
                 // Some of these come after the record has gone.
                 stage.calls().met("transaction_late_attempts");
                 stage.calls()
@@ -153,7 +157,7 @@ final class TransactionCalls {
 
         /** All final answers to a request are equal. */
         private void compare(Result<TransactionAnswer> first, Result<TransactionAnswer> later) {
-            if (!transaction.reads() && later.match(answer -> true, Request::isFinal) && !first.equals(later)) {
+            if (writes() && later.match(answer -> true, Request::isFinal) && !first.equals(later)) {
                 stage.findings()
                         .violated(
                                 TransactionHistory.SERIALIZABLE,

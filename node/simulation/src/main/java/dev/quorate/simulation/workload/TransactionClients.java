@@ -16,6 +16,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.replica.Lifetimes;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
@@ -131,7 +132,7 @@ final class TransactionClients implements Workload.Clients {
                 .anyMatch(lifetimes::isUnsettled);
     }
 
-    private static long valueIn(List<Sibling> siblings) {
+    static long valueIn(List<Sibling> siblings) {
         return siblings.isEmpty() ? 0 : Decimal.parse(siblings.get(0).value()).orElseThrow();
     }
 
@@ -240,7 +241,7 @@ final class TransactionClients implements Workload.Clients {
         }
 
         private void writePlainly(int key) {
-            Access access = access(key, TransactionCall.ANY, random.pick(CHANGES.subList(1, CHANGES.size())));
+            Access access = access(key, random.pick(CHANGES.subList(1, CHANGES.size())));
             TransactionCall call = history.begin(List.of(access), stage.world().now());
             stage.calls()
                     .write(
@@ -275,34 +276,25 @@ final class TransactionClients implements Workload.Clients {
             });
         }
 
-        /** @param read empty unless the conditions are to name versions */
+        /** @param read empty unless the conditions are to name versions or values */
         private void transact(List<Integer> keys, List<ClientAnswer> read) {
-            List<Access> accesses = new ArrayList<>();
-            List<KeyCondition> conditions = new ArrayList<>();
+            DrawnTransaction drawn = new DrawnTransaction(
+                    random, cluster.ring().latest().allows(Feature.TRANSACTION_OPTIONS), history.writes());
+            boolean onlyChecks = random.chance(0.1);
             for (int i = 0; i < keys.size(); i++) {
-                Change change = i == 0 ? random.pick(CHANGES.subList(1, CHANGES.size())) : random.pick(CHANGES);
-                if (!read.isEmpty() && (change == Change.NONE || random.chance(0.7))) {
-                    conditions.add(new KeyCondition(read.get(i).version()));
-                    accesses.add(access(keys.get(i), valueIn(read.get(i).siblings()), change));
-                } else {
-                    KeyCondition condition = change == Change.NONE || random.chance(0.15)
-                            ? random.pick(List.of(KeyCondition.ABSENT, KeyCondition.PRESENT))
-                            : KeyCondition.NONE;
-                    conditions.add(condition);
-                    long value = condition.equals(KeyCondition.NONE)
-                            ? TransactionCall.ANY
-                            : condition.equals(KeyCondition.ABSENT) ? 0 : TransactionCall.PRESENT;
-                    accesses.add(access(keys.get(i), value, change));
-                }
+                Change change =
+                        onlyChecks ? Change.NONE : random.pick(i == 0 ? CHANGES.subList(1, CHANGES.size()) : CHANGES);
+                drawn.add(access(keys.get(i), change), read.isEmpty() ? null : read.get(i));
             }
-            TransactionCall call = history.begin(accesses, stage.world().now());
+            TransactionCall call = history.begin(drawn.accesses(), stage.world().now());
             transactions.write(
                     IntStream.range(0, keys.size())
-                            .mapToObj(i -> new KeyAction(
+                            .mapToObj(i -> drawn.action(
+                                    i,
                                     bucketOf(keys.get(i)),
                                     Bytes.utf8(nameOf(keys.get(i))),
-                                    conditions.get(i),
-                                    writeOf(accesses.get(i), call)))
+                                    writeOf(call.accesses().get(i), call),
+                                    call.bit()))
                             .toList(),
                     result -> ended(call, result));
         }
@@ -318,9 +310,9 @@ final class TransactionClients implements Workload.Clients {
             } else if (result instanceof Result.Failed<TransactionAnswer> failed) {
                 Failure failure = failed.failure();
                 if (failure.kind() == Failure.Kind.PRECONDITION_FAILED) {
-                    call.refused(
-                            Integer.parseInt(
-                                    Objects.requireNonNull(failure.details().get(ClientTransaction.ACTION))),
+                    history.refused(
+                            call,
+                            DrawnTransaction.objectionsIn(failure),
                             stage.world().now());
                 } else if (failure.kind().nothingWritten()) {
                     call.wroteNothing();
@@ -351,9 +343,10 @@ final class TransactionClients implements Workload.Clients {
             return value;
         }
 
-        private Access access(int key, long condition, Change change) {
+        private Access access(int key, Change change) {
             boolean expires = (change == Change.PUT || change == Change.INCREMENT) && random.chance(expiring);
-            return new Access(key, condition, change, expires ? Duration.ofMillis(random.between(500, 2_500)) : null);
+            return new Access(
+                    key, TransactionCall.ANY, change, expires ? Duration.ofMillis(random.between(500, 2_500)) : null);
         }
 
         private @Nullable ClientWrite writeOf(Access access, TransactionCall call) {

@@ -119,9 +119,10 @@ public final class NodeSettings {
         this.handoff = HANDOFF;
         this.transfer = Objects.requireNonNullElseGet(spec.tuning().transfer(), this::handOvers);
         this.ringPatience = Duration.ofMillis(setup.random("ring patience", 0).between(0, 3_000));
-        this.lifecycle = deployment.collects()
-                ? quickCollection(ofFirstCluster.random("collection", 0))
-                : LifecycleConfig.DEFAULTS;
+        this.lifecycle = (deployment.collects()
+                        ? quickCollection(ofFirstCluster.random("collection", 0))
+                        : LifecycleConfig.DEFAULTS)
+                .withSpanBits(1 + ofFirstCluster.random("spans", 0).nextInt(2));
     }
 
     /** The defaults of a server, except for the times of collection. The seed chooses only the secrets. */

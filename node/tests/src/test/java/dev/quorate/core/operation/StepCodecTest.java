@@ -6,13 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.TransactionRecord.LockedKey;
 import dev.quorate.core.operation.TransactionRecord.RunOutcome;
 import dev.quorate.core.operation.TransactionStep.KeyWrite;
 import dev.quorate.core.operation.TransactionStep.StepAnswer;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.TransactionBuckets;
+import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
@@ -44,10 +49,15 @@ class StepCodecTest {
         return Stream.of(
                 new TransactionStep.Prepare(true),
                 new TransactionStep.Begin(START, DIGEST, true),
-                new TransactionStep.Lock(RUN, START, 100, START + 100, KeyCondition.NONE, null, false, true),
-                new TransactionStep.Lock(RUN, START, 200, START + 200, KeyCondition.ABSENT, put, true, false),
+                new TransactionStep.Lock(RUN, START, 100, START + 100, KeyCondition.NONE, null, false, false, true),
+                new TransactionStep.Lock(RUN, START, 200, START + 200, KeyCondition.ABSENT, put, false, true, false),
                 new TransactionStep.Lock(
-                        BEGUN, START, 1000, START + 1000, KeyCondition.PRESENT, increment, true, false),
+                        RUN, START, 200, START, KeyCondition.ofValue(Bytes.EMPTY), put, true, true, false),
+                new TransactionStep.Lock(
+                        RUN, START, 200, START, KeyCondition.NONE.within(-1, 7), increment, false, true, false),
+                new TransactionStep.ReadKey(KeyCondition.ofValue(Bytes.utf8("v")), 1L << 40, true),
+                new TransactionStep.Lock(
+                        BEGUN, START, 1000, START + 1000, KeyCondition.PRESENT, increment, false, true, false),
                 TransactionStep.Decide.of(RUN, START, COMMITTED),
                 TransactionStep.Decide.of(BEGUN, START, FAILED),
                 TransactionStep.Decide.abort(RUN),
@@ -65,6 +75,8 @@ class StepCodecTest {
                 new TransactionStep.Recorded(committed(9, false), false),
                 new TransactionStep.Recorded(committed(9, true), false),
                 new TransactionStep.Locked(7, RESULT, null),
+                new TransactionStep.KeySeen(7, true, false, null),
+                TransactionStep.NeedsLock.INSTANCE,
                 TransactionStep.StepDone.INSTANCE);
     }
 
@@ -95,6 +107,19 @@ class StepCodecTest {
                 .allSatisfy(state -> assertThat(RegisterState.of(
                                 VersionedObject.decode(state.acceptedAt(1025).encoded())))
                         .isEqualTo(state));
+    }
+
+    @Test
+    void valuesCountInTheLimitsOfMemory() {
+        VersionedObject value = new RegisterState(
+                        Sibling.Content.VALUE, Bytes.utf8("four"), ExpiryTimes.NEVER, 1, 7, 0, List.of())
+                .shown();
+        var read = new TransactionStep.ReadKey(KeyCondition.ofValue(Bytes.utf8("two")), 1, true);
+        var seen = new TransactionStep.KeySeen(
+                7, true, true, new GetAnswer(value, new Report(new NodeId(1), List.of(), 1, 1, List.of())));
+
+        assertThat(new PeerRequest.TakeStep(KEY, read, 1).valueBytes()).isEqualTo(3);
+        assertThat(new PeerReply.StepTaken(Result.of(seen)).valueBytes()).isGreaterThanOrEqualTo(4);
     }
 
     private static String hex(Bytes bytes) {

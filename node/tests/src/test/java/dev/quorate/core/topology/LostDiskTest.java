@@ -92,6 +92,26 @@ class LostDiskTest {
         assertThat(ring.hasReplaced(LOST, "first disk of 3")).isFalse();
     }
 
+    /** Afterwards only n1 could vote, and n2 could never recall its votes without the disk of n3. */
+    @Test
+    void aVoterDoesNotHelpToGiveUpItsOwnDisk() {
+        world.await(done -> world.node(1).topology().pause(true, TIMEOUT, done));
+        world.cut(2, 3);
+        world.node(2).topology().distrustVotes();
+
+        assertThat(admit(world, true))
+                .isInstanceOfSatisfying(
+                        ChangeOutcome.Rejected.class,
+                        rejected -> assertThat(rejected.rejection().details()).containsEntry("abstaining", "n2"));
+
+        world.heal();
+        assertThat(admit(world, true)).isInstanceOf(ChangeOutcome.Committed.class);
+        world.node(3).kill();
+        assertThat(world.await(done -> world.node(1).topology().pause(false, TIMEOUT, done)))
+                .as("the next change")
+                .isInstanceOf(ChangeOutcome.Committed.class);
+    }
+
     /** The lost disk may have helped to commit a change that only one other voter knows. */
     @Test
     void theNewDiskDoesNotVoteUntilBothOtherVotersHaveAnswered() {

@@ -219,10 +219,11 @@ public final class ChangeCoordinator {
             }
             Bucket bucket = gate.bucket(request.bucket());
             ChangeFeed feed = bucket.feed();
-            if (cursor == null && !feed.isOn()) {
+            boolean on = request.withLocks() ? feed.isOn() : feed.isSet();
+            if (cursor == null && !on) {
                 throw new RefusedException(Failure.of(Failure.Kind.CHANGES_OFF).with("bucket", bucket.name()));
             }
-            if (cursor != null && cursor.sinceRing() != feed.sinceRing()) {
+            if (cursor != null && (!on || cursor.sinceRing() != feed.sinceRing())) {
                 throw new RefusedException(
                         cursorExpired(
                                 "the feed was turned off, its bucket lost keys or was dropped, or the cluster's time went back, after the cursor was made"));

@@ -119,7 +119,8 @@ final class ChangeRound {
                     request.last(),
                     cursor == null ? PeerRequest.ChangePage.AT_END : cursor.positionAt(member),
                     cursor == null ? beganSeconds : cursor.horizonSeconds(),
-                    Math.max(FEWEST_KEYS_OF_A_MEMBER, share));
+                    Math.max(FEWEST_KEYS_OF_A_MEMBER, share),
+                    request.withLocks());
             if (node.reachable(member)) {
                 node.ask(member, own, page, patience, reply -> answered(member, reply));
             } else {

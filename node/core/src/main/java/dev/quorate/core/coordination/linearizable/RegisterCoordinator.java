@@ -216,14 +216,39 @@ public final class RegisterCoordinator {
     public void stepHere(
             Key key, TransactionStep step, KeyHash hash, Duration timeout, Consumer<Result<StepAnswer>> done) {
         waits.submit(
-                new RegisterOperation.ApplyStep(key, step),
+                step instanceof TransactionStep.ReadKey
+                        ? new RegisterOperation.ReadValue(0, true)
+                        : new RegisterOperation.ApplyStep(key, step),
                 key,
                 hash,
                 timeout,
                 dated.ofStep(
                         step,
                         result -> done.accept(result.match(
-                                chosen -> Result.of(stepAnswer(step, hash, chosen)), Result::<StepAnswer>failed))));
+                                chosen -> step instanceof TransactionStep.ReadKey read
+                                        ? seen(key, read, chosen)
+                                        : Result.of(stepAnswer(step, hash, chosen)),
+                                Result::<StepAnswer>failed))));
+    }
+
+    /**
+     * An intent that only checks changes nothing, and must not make all later checks lock too. Above the ring of the first reads, the floor may have let
+     * a tombstone go, so that a key which came and went would look unchanged (transactions.md M2).
+     */
+    private Result<StepAnswer> seen(Key key, TransactionStep.ReadKey read, Chosen chosen) {
+        RegisterState state = chosen.state();
+        Intent intent = state.intent();
+        boolean isOverdue = state.expires() && state.expiryMillis() <= chosen.timeMillis();
+        if (intent != null && (intent.next() != null || isOverdue)
+                || read.asOf() < node.ring().state().floor()) {
+            return Result.of(TransactionStep.NeedsLock.INSTANCE);
+        }
+        return registers
+                .meets(key, read.condition(), state)
+                .match(
+                        meets -> Result.of(new TransactionStep.KeySeen(
+                                state.version(), state.isPresent(), meets, read.reads() ? valueOf(chosen) : null)),
+                        Result::<StepAnswer>failed);
     }
 
     private StepAnswer stepAnswer(TransactionStep step, KeyHash hash, Chosen chosen) {
@@ -254,7 +279,7 @@ public final class RegisterCoordinator {
         return new TransactionStep.Locked(
                 intent.version(),
                 new ClientTransaction.ActionResult(state.isPresent(), versionAfter, number),
-                lock.reads() ? new GetAnswer(state.shown(), chosen.report(), false, chosen.timeMillis()) : null);
+                lock.reads() ? valueOf(chosen) : null);
     }
 
     /** See {@link Registers#review}. */
@@ -389,9 +414,11 @@ public final class RegisterCoordinator {
     }
 
     private static Result<GetAnswer> getAnswer(Result<Chosen> result) {
-        return result.match(
-                chosen -> Result.of(new GetAnswer(chosen.state().shown(), chosen.report(), false, chosen.timeMillis())),
-                Result::<GetAnswer>failed);
+        return result.match(chosen -> Result.of(valueOf(chosen)), Result::<GetAnswer>failed);
+    }
+
+    private static GetAnswer valueOf(Chosen chosen) {
+        return new GetAnswer(chosen.state().shown(), chosen.report(), false, chosen.timeMillis());
     }
 
     /** No write has a rival here, and the report says so in the terms of the other types. */

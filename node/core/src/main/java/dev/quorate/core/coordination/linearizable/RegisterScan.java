@@ -51,14 +51,13 @@ public final class RegisterScan implements PageMerge.Confirmation {
             return true;
         }
         RegisterState state = RegisterState.of(merged.object());
-        // With a change feed, an owner has to judge what may have expired by its clock (changes.md X11).
-        int marginSeconds = bucket.feed().isOn() ? local.lifetimes().marginSeconds() : 0;
-        boolean expired = state.expires()
-                && state.expiryMillis() - 1000L * marginSeconds
-                        <= local.lifetimes().nowMillis();
-        return !expired
-                && state.intent() == null
+        return state.isSettledAt(local.lifetimes().nowMillis() + marginMillis(local, bucket))
                 && isConfirmed(Ballots.of(merged.object()).accepted(), ofKey, bucket);
+    }
+
+    /** With a change feed, an owner has to judge what may have expired by its clock (changes.md X11). */
+    public static long marginMillis(LocalReplica local, Bucket bucket) {
+        return bucket.feed().isOn() ? 1000L * local.lifetimes().marginSeconds() : 0;
     }
 
     /** All owners must confirm it. No coordinator's record backs their votes, so a majority must remain if a minority is lost (consensus.md P6). */

@@ -60,7 +60,7 @@ record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boole
                 groupHash,
                 after == null ? whole : behind(whole, after, query.reverse()),
                 query.reverse(),
-                query.keysOnly());
+                query.keysOnly() || query.countOnly());
     }
 
     private static GroupedKey split(Bucket bucket, Bytes bytes, String field) throws RefusedException {

@@ -13,6 +13,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.OwnNode;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.Metrics;
@@ -35,8 +36,9 @@ final class QueryAttempt {
     private final OwnNode own;
     private final Consumer<Result<QueryAnswer>> done;
     private final PageEntries page;
+    private final boolean counts;
     private final long beganNanos;
-    private final long endNanos;
+
     private final long deadlineNanos;
 
     /** What no step has covered yet. */
@@ -48,6 +50,13 @@ final class QueryAttempt {
     private int entriesOfAStep;
     private int entriesLeft = MAX_ENTRIES;
     private long heldBytes;
+    private long endNanos;
+    private long summariesAskedNanos;
+    private long count;
+    /** Ordinary steps before the next request for summaries, and their number after another one that passes nothing (queries.md Q11). */
+    private int stepsToSummaries;
+
+    private int stepsAfterMiss = 1;
 
     QueryAttempt(
             QueryCoordinator coordinator,
@@ -64,24 +73,74 @@ final class QueryAttempt {
         this.own = own;
         this.done = done;
         this.rest = checked;
+        this.counts = query.countOnly();
         this.page = new PageEntries(
                 local,
                 coordinator.gate,
                 query.keysOnly() ? ClientScan.Detail.KEY : ClientScan.Detail.ALL_VALUES,
-                query.limit());
+                counts ? 0 : query.limit());
         this.entriesOfAStep = Math.min(page.limit(), PeerRequest.QueryPage.MAX_ENTRIES);
         this.beganNanos = node.clock().nanos();
         this.endNanos = beganNanos + PageEntries.fillingNanos(timeout);
         this.deadlineNanos = beganNanos + timeout.toNanos();
     }
 
-    void step() {
+    void begin() {
+        if (counts) {
+            summarize(true);
+        } else {
+            step();
+        }
+    }
+
+    private void summarize(boolean folds) {
+        if (rest.sortKeys().isEmpty()) {
+            answer(Bytes.EMPTY);
+        } else if (!failsAsDropped()) {
+            summariesAskedNanos = node.clock().nanos();
+            new SpanStep(coordinator, rest, this::summarized).begin(counts, folds, own, node.timeUntil(deadlineNanos));
+        }
+    }
+
+    private void summarized(SpanStep.PassedSpans spans) {
+        if (failsAsDropped()) {
+            return;
+        }
+        PeerReply.RangeSummary agreed = spans.agreed();
+        if (agreed != null) {
+            count += agreed.count();
+            if (agreed.lastSortKey() == null) {
+                answer(Bytes.EMPTY);
+                return;
+            }
+            passed = rest.group().bytes().concat(agreed.lastSortKey());
+            rest = rest.after(passed);
+            stepsAfterMiss = 1;
+            entriesOfAStep = Math.min(entriesOfAStep, page.room());
+        } else {
+            // A slow owner must not take the time of the ordinary steps, which go around it.
+            endNanos = Math.min(
+                    endNanos + node.clock().nanos() - summariesAskedNanos,
+                    beganNanos + (deadlineNanos - beganNanos) / 2);
+        }
+        if (!passed.isEmpty() && node.clock().nanos() >= endNanos) {
+            endEarly(metrics.endedByTime());
+        } else if (spans.next() == SpanStep.NextStep.RECORDS) {
+            stepsToSummaries = stepsAfterMiss;
+            stepsAfterMiss *= 2;
+            node.loop().execute(this::step);
+        } else {
+            summarize(spans.next() == SpanStep.NextStep.FOLDED_SUMMARIES);
+        }
+    }
+
+    private void step() {
         if (rest.sortKeys().isEmpty()) {
             answer(Bytes.EMPTY);
         } else if (!failsAsDropped()) {
             // With keys to return, a silent owner must not keep the answer until the client has given up.
             long untilNanos = passed.isEmpty() ? deadlineNanos : beganNanos + (deadlineNanos - beganNanos) / 4 * 3;
-            new QueryStep(coordinator, rest, rest.groupHash(), entriesOfAStep, own, untilNanos, this::stepped).begin();
+            new QueryStep(coordinator, rest, entriesOfAStep, own, untilNanos, this::stepped).begin();
         }
     }
 
@@ -110,9 +169,12 @@ final class QueryAttempt {
     }
 
     private void take(QueryStep.Covered step) throws ClientGate.RefusedException {
+        int roomBefore = page.room();
         for (PageMerge.Merged<Bytes> each : step.merge().records()) {
             KeyedObject record = each.record();
-            if (page.room() == 0
+            if (counts) {
+                count += local.lifetimes().shown(record.object()).isEmpty() ? 0 : 1;
+            } else if (page.room() == 0
                     || !page.add(local.keyspace().hashIn(rest.groupHash(), record.key()), record, each.partial())) {
                 // The next page reads the rest of this step again.
                 endEarly(page.room() == 0 ? metrics.endedByLimit() : metrics.endedByBytes());
@@ -134,17 +196,19 @@ final class QueryAttempt {
         } else if (node.clock().nanos() >= endNanos) {
             endEarly(metrics.endedByTime());
         } else {
-            goOn();
+            goOn(page.room() == roomBefore);
         }
     }
 
-    private void goOn() {
+    /** @param hasShownNothing a query that meets few deleted keys asks for no summaries */
+    private void goOn(boolean hasShownNothing) {
         rest = rest.after(passed);
         entriesOfAStep = Math.min(entriesLeft, Math.min(2 * entriesOfAStep, PeerRequest.QueryPage.MAX_ENTRIES));
         coordinator.capacity.hold(page.bytes() - heldBytes);
         heldBytes = page.bytes();
         // As a task, since a step that reads only this node's memory ends at once, and other clients need their turn.
-        node.loop().execute(this::step);
+        boolean summarizes = --stepsToSummaries <= 0 && hasShownNothing;
+        node.loop().execute(summarizes ? () -> summarize(true) : this::step);
     }
 
     private void failed(Failure failure) {
@@ -166,7 +230,7 @@ final class QueryAttempt {
 
     private void answer(Bytes resumeAfter) {
         metrics.keysReturned().add(page.keys().size());
-        finish(Result.of(new QueryAnswer(page.keys(), resumeAfter)));
+        finish(Result.of(new QueryAnswer(page.keys(), resumeAfter, count)));
     }
 
     private void finish(Result<QueryAnswer> result) {

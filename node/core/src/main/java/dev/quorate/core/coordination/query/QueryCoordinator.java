@@ -77,7 +77,7 @@ public final class QueryCoordinator {
             return;
         }
         metrics.pages().increment();
-        new QueryAttempt(this, query, checked, own, timeout, done).step();
+        new QueryAttempt(this, query, checked, own, timeout, done).begin();
     }
 
     /** Reads a key that the owners' pages do not settle, with the quorum of its query. */

@@ -7,6 +7,8 @@ record QueryMetrics(
         Metrics.Counter pages,
         Metrics.Counter keysReturned,
         Metrics.Counter steps,
+        Metrics.Counter spanSteps,
+        Metrics.Counter spanStepsDiffering,
         Metrics.Counter retries,
         Metrics.Counter hedges,
         Metrics.Counter hedgesRefused,
@@ -23,6 +25,9 @@ record QueryMetrics(
                 metrics.counter("query_pages_total", "Pages of queries coordinated"),
                 metrics.counter("query_keys_returned_total", "Keys that queries returned"),
                 metrics.counter("query_steps_total", "Rounds in which queries asked the owners"),
+                metrics.counter("query_span_steps_total", "Rounds in which queries asked the owners for summaries"),
+                metrics.counter(
+                        "query_span_steps_differing_total", "Rounds of queries in which the owners' summaries parted"),
                 metrics.counter("query_steps_retried_total", "Rounds of queries repeated: too few owners could answer"),
                 metrics.counter("query_steps_hedged_total", "Slow rounds of queries that asked another owner"),
                 metrics.counter("query_steps_hedge_refused_total", "Slow rounds of queries not hedged: budget spent"),

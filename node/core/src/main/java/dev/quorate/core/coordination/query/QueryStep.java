@@ -1,29 +1,22 @@
 package dev.quorate.core.coordination.query;
 
 import dev.quorate.core.coordination.linearizable.RegisterScan;
-import dev.quorate.core.coordination.quorum.QuorumSizes;
 import dev.quorate.core.coordination.read.PageMerge;
 import dev.quorate.core.coordination.read.ReadCoordinator;
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.Key;
-import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.DeadlineWheel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,14 +38,11 @@ final class QueryStep {
     private final long deadlineNanos;
     private final Consumer<Result<Covered>> done;
     private final PeerRequest.QueryPage request;
-    private final boolean linearizable;
-    /** Whether no later read may go back behind this one, so that it needs the word of all owners, or a get. */
+    private final QueryQuorum quorum;
     private final boolean confirms;
-
-    // Those that count: for a local quorum, only the near ones.
     private final List<NodeId> owners;
     private final int required;
-    // The reachable owners, best first. The first so many were asked.
+    // The first so many were asked.
     private final List<NodeId> targets;
     private int asked;
     private final List<NodeId> awaited = new ArrayList<>(2);
@@ -67,7 +57,6 @@ final class QueryStep {
     QueryStep(
             QueryCoordinator coordinator,
             CheckedQuery query,
-            KeyHash groupHash,
             int entries,
             OwnNode own,
             long deadlineNanos,
@@ -79,20 +68,14 @@ final class QueryStep {
         this.own = own;
         this.deadlineNanos = deadlineNanos;
         this.done = done;
-        GetCommand read = query.read();
-        Key group = query.group();
-        Bucket bucket = Objects.requireNonNull(local.keyspace().bucketOf(group));
-        this.linearizable = bucket.type() == BucketType.LINEARIZABLE;
-        this.confirms = linearizable || read.blockingRepair() || bucket.readRepair() == Bucket.Repair.BLOCKING;
-        List<NodeId> row = local.ownership().owners(group, groupHash);
-        this.owners = read.localQuorum() ? coordinator.quorums.datacenter().near(row) : row;
-        int r = read.localQuorum() ? QuorumSizes.localQuorumOf(owners.size()) : coordinator.quorums.r(read);
-        // A majority that the client gave as a number is none after a raise of the replicas.
-        this.required = Math.max(r, linearizable ? row.size() / 2 + 1 : read.pr());
-        this.targets = coordinator.reads.reachableInOrder(group, owners);
+        this.quorum = QueryQuorum.of(coordinator, query);
+        this.confirms = quorum.confirms();
+        this.owners = quorum.owners();
+        this.required = quorum.required();
+        this.targets = quorum.targets();
         this.request = new PeerRequest.QueryPage(
-                group,
-                local.ownership().rowEpoch(groupHash),
+                query.group(),
+                quorum.rowEpoch(),
                 query.sortKeys().from(),
                 query.sortKeys().endExclusive(),
                 query.reverse(),
@@ -270,11 +253,9 @@ final class QueryStep {
         if (!confirms) {
             return PageMerge.Confirmation.NONE;
         }
-        boolean growing = local.ownership().raiseOf(query.group()) != null
-                || request.rowEpoch() < local.ownership().phaseEpoch();
-        return linearizable
+        return quorum.isLinearizable()
                 ? new RegisterScan(local)
-                : new BlockingConfirmation(local.versions(), owners.size(), growing);
+                : new BlockingConfirmation(local.versions(), owners.size(), quorum.isGrowing(local, query.group()));
     }
 
     private void failAsUnreachable(int alive) {

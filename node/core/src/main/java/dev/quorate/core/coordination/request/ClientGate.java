@@ -307,7 +307,7 @@ public final class ClientGate {
         }
         List<Sibling> values = local.lifetimes().shown(key, object);
         if (!PlainValues.restore(values, key, compression)) {
-            return Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("cause", PlainValues.unreadable()));
+            return Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("cause", ValueCompression.UNREADABLE));
         }
         // No write to a set uses a context, and that of a thousand items may be too long for a token.
         Bytes context = tokens.seal(
@@ -331,7 +331,7 @@ public final class ClientGate {
                         answer.number(),
                         answer.expiryMillis(),
                         answer.expiryMillis() == 0 ? 0 : timeOfAnswer()))
-                : Result.failed(Failure.of(Failure.Kind.QUORUM_NOT_MET).with("cause", PlainValues.unreadable()));
+                : Result.failed(Failure.of(Failure.Kind.QUORUM_NOT_MET).with("cause", ValueCompression.UNREADABLE));
     }
 
     /** Rounded up like an expiry, so that the life that is left never exceeds the TTL. */

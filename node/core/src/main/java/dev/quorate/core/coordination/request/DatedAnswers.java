@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination.request;
 
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan.ScannedKey;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Withholds the answers that rest on a time which has turned out to be behind (clocks.md Z6). The replicas of an operation send their time with their
@@ -59,6 +61,12 @@ public final class DatedAnswers {
                 page -> keys.apply(page).stream().anyMatch(DatedAnswers::mayExpire), Failure.Kind.NODE_STARTING, done);
     }
 
+    /** As {@link #ofPage}. A count does not show the expiries of its keys either. */
+    public Consumer<Result<ClientQuery.QueryAnswer>> ofQuery(Consumer<Result<ClientQuery.QueryAnswer>> done) {
+        return checking(
+                page -> page.count() > 0, Failure.Kind.NODE_STARTING, ofPage(ClientQuery.QueryAnswer::keys, done));
+    }
+
     /** A key that comes without its values does not show their expiry. */
     private static boolean mayExpire(ScannedKey key) {
         return key.siblings().isEmpty() || key.siblings().stream().anyMatch(Sibling::expires);
@@ -85,14 +93,27 @@ public final class DatedAnswers {
                 done);
     }
 
+    /**
+     * Why this node must leave a step to another owner; null if it may begin. A lock whose answer is withheld ends its run, and the next run would come
+     * to the same owner for as long as the doubt lasts.
+     */
+    public @Nullable Failure objectionTo(TransactionStep step) {
+        return clock.isBehind() && needsTime(step) ? failure(Failure.Kind.NODE_STARTING) : null;
+    }
+
     /** Call when a step of a transaction begins. A lock judges and sets an expiry, so its failure is one that ends the run. */
     public <A> Consumer<Result<A>> ofStep(TransactionStep step, Consumer<Result<A>> done) {
         if (step instanceof TransactionStep.Lock) {
             return withholding(result -> true, Failure.Kind.OUTCOME_UNKNOWN, done);
         }
-        return step instanceof TransactionStep.Begin || step instanceof TransactionStep.Decide && step.isNamed()
-                ? withholding(result -> true, Failure.Kind.NODE_STARTING, done)
-                : done;
+        return needsTime(step) ? withholding(result -> true, Failure.Kind.NODE_STARTING, done) : done;
+    }
+
+    private static boolean needsTime(TransactionStep step) {
+        return step instanceof TransactionStep.Lock
+                || step instanceof TransactionStep.ReadKey
+                || step instanceof TransactionStep.Begin
+                || (step instanceof TransactionStep.Decide && step.isNamed());
     }
 
     /** Call when a write begins whose result says whether it has relied on the time. */

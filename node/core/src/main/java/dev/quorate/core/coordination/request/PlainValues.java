@@ -16,11 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class PlainValues {
     private PlainValues() {}
 
-    /** The cause to report for a value that cannot be read. */
-    public static String unreadable() {
-        return "a value cannot be decompressed with the dictionary of its bucket";
-    }
-
     /** Works in place, since most lists have nothing to decompress. Returns false if a value cannot be read. */
     static boolean restore(List<Sibling> siblings, Key key, ValueCompression compression) {
         for (int i = 0; i < siblings.size(); i++) {

@@ -16,6 +16,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.TransactionBuckets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,7 +47,9 @@ final class ActionChecks {
         List<CheckedAction> actions = new ArrayList<>();
         // Only used for look-ups: its order is never visible.
         Map<Key, Integer> indexes = new HashMap<>();
-        int replicas = 0;
+        int replicas = 1;
+        int keyBytes = 0;
+        boolean writes = false;
         for (KeyAction action : request.actions()) {
             int index = actions.size();
             try {
@@ -59,28 +62,35 @@ final class ActionChecks {
                             "action " + earlier
                                     + " has the same key. Nothing was written: name each key once, with its condition and its change");
                 }
+                keyBytes += action.key().length();
+                if (keyBytes > ClientTransaction.MAX_KEY_BYTES) {
+                    throw ClientGate.invalid(
+                            "key",
+                            "the keys up to this one have " + keyBytes
+                                    + " bytes together, and those of a transaction at most "
+                                    + ClientTransaction.MAX_KEY_BYTES
+                                    + ". Nothing was written: use fewer or shorter keys");
+                }
                 actions.add(checked);
+                writes |= action.write() != null;
                 replicas = Math.max(replicas, bucket.n());
             } catch (RefusedException refused) {
                 throw new RefusedException(refused.failure().with(ClientTransaction.ACTION, index));
             }
         }
-        long startMillis =
-                request.startMillis() == 0 ? local.lifetimes().nowMillis() : Math.max(0, request.startMillis());
-        Key record = new Key(TransactionBuckets.idFor(replicas), nameOf(request).toBytes());
+        // Without a change, a repetition has nothing to find (transactions.md M10).
+        long startMillis = request.startMillis() == 0 || !writes
+                ? local.lifetimes().nowMillis()
+                : Math.max(0, request.startMillis());
+        Key record = new Key(TransactionBuckets.idFor(replicas), (writes ? nameOf(request) : freshName()).toBytes());
         return new CheckedTransaction(actions, request.reads(), record, digest(request.encodedActions()), startMillis);
     }
 
-    private static void checkSizes(ClientTransaction request) throws RefusedException {
+    private void checkSizes(ClientTransaction request) throws RefusedException {
         int count = request.actions().size();
-        if (count == 0 || count > ClientTransaction.MAX_ACTIONS) {
-            Failure failure = ClientGate.invalid(
-                            request.reads() ? "items" : "actions",
-                            "a transaction has 1 to " + ClientTransaction.MAX_ACTIONS + " keys, not " + count
-                                    + ". Nothing was written")
-                    .failure();
-            throw new RefusedException(
-                    count == 0 ? failure : failure.with(ClientTransaction.ACTION, ClientTransaction.MAX_ACTIONS));
+        int limit = allowsOptions() ? ClientTransaction.MAX_ACTIONS : ClientTransaction.MAX_ACTIONS_AT_LEVEL_11;
+        if (count > limit) {
+            throw new RefusedException(ClientTransaction.tooManyKeys(request.reads(), count, limit));
         }
         ClientGate.checkRequestId(request.requestId());
     }
@@ -88,6 +98,7 @@ final class ActionChecks {
     private CheckedAction check(Bucket bucket, KeyAction action, boolean reads) throws RefusedException {
         TypeChecks.checkTransaction(bucket);
         Key key = gate.key(bucket, action.key());
+        checkOptions(action);
         ClientWrite write = action.write();
         if (write == null && !reads && action.condition().equals(KeyCondition.NONE)) {
             throw ClientGate.invalid(
@@ -100,18 +111,44 @@ final class ActionChecks {
                 write == null
                         ? null
                         : TransactionStep.KeyWrite.of(
-                                gate.check(write, local.keyspace().hash(key), key)));
+                                gate.check(write, local.keyspace().hash(key), key)),
+                action.keepsExpiry());
+    }
+
+    private void checkOptions(KeyAction action) throws RefusedException {
+        if (action.hasOptions() && !allowsOptions()) {
+            throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
+                    .with(
+                            "cause",
+                            "if_value, at_least, at_most and keep_ttl need level " + Feature.TRANSACTION_OPTIONS.level()
+                                    + ". Nothing was written: upgrade all nodes, and run 'kvctl cluster upgrade'"));
+        }
+        KeyCondition condition = action.condition();
+        if (condition.atLeast() > condition.atMost()) {
+            throw ClientGate.invalid(
+                    "at_least",
+                    "no number is at least " + condition.atLeast() + " and at most " + condition.atMost()
+                            + ". Nothing was written: swap the bounds");
+        }
+    }
+
+    private boolean allowsOptions() {
+        return local.node().ring().state().allows(Feature.TRANSACTION_OPTIONS);
     }
 
     private KeyHash nameOf(ClientTransaction request) {
         if (request.requestId().isEmpty()) {
-            return new KeyHash(
-                    local.node().random().nextLong(), local.node().random().nextLong());
+            return freshName();
         }
         ByteWriter out = new ByteWriter(128);
         out.text(request.user());
         out.sized(request.requestId());
         return digest(out.bytes());
+    }
+
+    private KeyHash freshName() {
+        return new KeyHash(
+                local.node().random().nextLong(), local.node().random().nextLong());
     }
 
     private KeyHash digest(Bytes bytes) {

@@ -41,10 +41,11 @@ final class RecordHealth {
 
     /**
      * On slow disks or lines, the requests that wait would abort each other's runs with a fixed timeout. Without the doubling, a polling reader would
-     * abort a slow transaction for ever (transactions.md M6).
+     * abort a slow transaction for ever. Each key adds a millisecond (transactions.md M6).
      */
-    int lockTimeoutMillis(int restarts) {
-        long firstMillis = Math.max(MIN_LOCK_TIMEOUT_MILLIS, LOCK_TIMEOUT_IN_DECISIONS * meanDecisionNanos / 1_000_000);
+    int lockTimeoutMillis(int restarts, int keys) {
+        long firstMillis =
+                keys + Math.max(MIN_LOCK_TIMEOUT_MILLIS, LOCK_TIMEOUT_IN_DECISIONS * meanDecisionNanos / 1_000_000);
         return (int) Math.min(MAX_LOCK_TIMEOUT_MILLIS, firstMillis << Math.min(restarts, Byte.SIZE));
     }
 }

@@ -1,11 +1,7 @@
 package dev.quorate.core.coordination.transaction;
 
-import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.transaction.CheckedTransaction.CheckedAction;
 import dev.quorate.core.model.Key;
-import dev.quorate.core.operation.ClientAnswer;
-import dev.quorate.core.operation.ClientTransaction;
-import dev.quorate.core.operation.ClientTransaction.ActionResult;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionRecord.LockedKey;
@@ -19,12 +15,15 @@ import dev.quorate.core.version.Intent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The locks of one attempt for one run. Every key is locked, also one that is only checked or read (transactions.md M2). Confined to the event loop. */
-final class RunLocks {
+/**
+ * The locks of one attempt for one run. A key that is only checked is left to {@link CheckReads} if it may be, and locked otherwise (transactions.md M2).
+ * Confined to the event loop.
+ */
+final class RunLocks implements CheckReads.ReadListener {
     /** Receives the result of the locks, once. */
     interface LockListener {
         /** Whether its client still waits. */
@@ -34,151 +33,175 @@ final class RunLocks {
         void locksEnded(RunOutcome outcome, @Nullable Failure obstacle);
     }
 
+    /** The first three are those of {@link Lock}. */
+    record LockTimes(long startMillis, int timeoutMillis, long lateMillis, long deadlineNanos) {}
+
     private final TransactionCoordinator coordinator;
     private final CheckedTransaction transaction;
     private final Intent.Run run;
+    private final LockTimes times;
+    private final ActionAnswers answers;
     private final LockListener listener;
     // By the index of the action.
-    private final LockedKey[] keys;
-    private final ActionResult[] results;
-    private final SortedMap<Integer, ClientAnswer> values = new TreeMap<>();
+    private final @Nullable LockedKey[] keys;
     /** The keys that have answered, and may have an intent. */
     private final List<Key> toDrop = new ArrayList<>();
 
+    private final StepWindow locking = new StepWindow();
+    private final StepWindow releasing = new StepWindow();
+
+    /** Null while the checked keys are locked like the others. */
+    private @Nullable CheckReads reads;
+
     private int awaited;
-    private long heldBytes;
+    private boolean over;
     private boolean dropped;
     private int dropping;
     private Runnable afterDrops = () -> {};
 
     RunLocks(
-            TransactionCoordinator coordinator, CheckedTransaction transaction, Intent.Run run, LockListener listener) {
+            TransactionCoordinator coordinator,
+            CheckedTransaction transaction,
+            Intent.Run run,
+            LockTimes times,
+            ActionAnswers answers,
+            LockListener listener) {
         this.coordinator = coordinator;
         this.transaction = transaction;
         this.run = run;
+        this.times = times;
+        this.answers = answers;
         this.listener = listener;
-        this.awaited = transaction.actions().size();
-        this.keys = new LockedKey[awaited];
-        this.results = new ActionResult[awaited];
-    }
-
-    /** Whether the action itself is refused, and not only this try. */
-    static boolean isRefusal(Failure failure) {
-        return failure.kind() == Failure.Kind.PRECONDITION_FAILED || failure.kind() == Failure.Kind.REQUEST_INVALID;
+        this.keys = new LockedKey[transaction.actions().size()];
     }
 
     Intent.Run run() {
         return run;
     }
 
-    /** The first three are those of {@link Lock}. */
-    void take(long startMillis, int timeoutMillis, long lateMillis, long deadlineNanos) {
-        boolean addsValue = transaction.addsValue();
-        for (int next = 0; next < keys.length && areWanted(); next++) {
-            int index = next;
-            CheckedAction action = transaction.actions().get(index);
-            Lock lock = new Lock(
-                    run,
-                    startMillis,
-                    timeoutMillis,
-                    lateMillis,
-                    action.condition(),
-                    action.write(),
-                    addsValue,
-                    transaction.reads());
-            coordinator.steps.send(
-                    action.key(), lock, deadlineNanos, this::areWanted, result -> ended(index, action.key(), result));
+    /** @param readsChecks only if the transaction changes a key */
+    void take(boolean readsChecks) {
+        int[] written = transaction.indexes(true);
+        if (readsChecks && written.length < keys.length) {
+            CheckReads checks = new CheckReads(coordinator, transaction, answers, times.deadlineNanos, this);
+            reads = checks;
+            // The reads may end at once, and the run must still wait for these locks.
+            awaited = written.length;
+            checks.begin();
+            send(written);
+        } else {
+            awaited = keys.length;
+            send(IntStream.range(0, keys.length).toArray());
         }
     }
 
-    private boolean areWanted() {
-        return awaited > 0;
+    private void send(int[] indexes) {
+        boolean addsValue = transaction.addsValue();
+        for (int next = 0; next < indexes.length && !over; next++) {
+            int index = indexes[next];
+            CheckedAction action = transaction.actions().get(index);
+            Lock lock = new Lock(
+                    run,
+                    times.startMillis,
+                    times.timeoutMillis,
+                    times.lateMillis,
+                    action.condition(),
+                    action.write(),
+                    action.keepsExpiry(),
+                    addsValue,
+                    transaction.reads());
+            coordinator.steps.send(
+                    locking,
+                    action.key(),
+                    lock,
+                    times.deadlineNanos,
+                    () -> !over,
+                    result -> ended(index, action.key(), result));
+        }
     }
 
     private void ended(int index, Key key, Result<StepAnswer> result) {
-        Failure failure = result.match(answer -> null, failed -> failed);
-        if (failure == null || !isRefusal(failure)) {
+        if (result.match(answer -> true, failure -> !ActionAnswers.isRefusal(failure))) {
             toDrop.add(key);
         }
         if (dropped) {
             drop();
         }
-        if (!areWanted()) {
+        if (over) {
             return;
         }
-        if (result instanceof Result.Answered<StepAnswer> locked) {
-            failure = keep(index, key, (Locked) locked.answer());
+        Failure obstacle =
+                result.match(answer -> keep(index, key, (Locked) answer), failure -> answers.failed(index, failure));
+        if (obstacle != null || !listener.wantsCommit()) {
+            end(RunOutcome.ABORTED, obstacle);
+        } else if (--awaited == 0 && reads != null) {
+            reads.afterLocks();
+        } else if (awaited == 0) {
+            conclude();
         }
-        if (failure != null) {
-            Failure obstacle = failure.with(ClientTransaction.ACTION, index);
-            end(isRefusal(failure) ? RunOutcome.failed(obstacle) : RunOutcome.ABORTED, obstacle);
-        } else if (!listener.wantsCommit()) {
-            // The client has been told that this attempt writes nothing.
-            end(RunOutcome.ABORTED, null);
-        } else if (--awaited == 0) {
-            end(RunOutcome.committed(List.of(keys), List.of(results)), null);
-        }
-    }
-
-    private void end(RunOutcome outcome, @Nullable Failure obstacle) {
-        awaited = 0;
-        listener.locksEnded(outcome, obstacle);
     }
 
     /** Returns why the run cannot go on; null if it can. */
     private @Nullable Failure keep(int index, Key key, Locked locked) {
         keys[index] = new LockedKey(key, locked.version());
-        results[index] = locked.result();
-        if (locked.read() == null || !listener.wantsCommit()) {
-            return null;
-        }
-        return coordinator
-                .gate
-                .answer(key, coordinator.local.keyspace().hash(key), locked.read())
-                .match(value -> hold(index, value), failure -> failure);
+        return answers.accepted(index, locked.result(), locked.read());
     }
 
-    private @Nullable Failure hold(int index, ClientAnswer value) {
-        long bytes = value.valueBytes() + value.contextToken().length();
-        if (heldBytes + bytes > ClientTransaction.MAX_ANSWER_BYTES) {
-            return ClientGate.invalid(
-                            "items",
-                            "the values have more than " + ClientTransaction.MAX_ANSWER_BYTES
-                                    + " bytes together, which is the limit of an answer: read fewer keys at once")
-                    .failure();
-        }
-        if (!coordinator.capacity.hasRoomFor(bytes, heldBytes)) {
-            return Failure.of(Failure.Kind.OVERLOADED).with("cause", coordinator.capacity.account());
-        }
-        values.put(index, value);
-        heldBytes += bytes;
-        coordinator.capacity.hold(bytes);
-        return null;
+    @Override
+    public void readsAgree() {
+        conclude();
     }
 
-    /** They count only after the commit, which shows that all locks were held together (transactions.md M10). */
-    List<ClientAnswer> values() {
-        return List.copyOf(values.values());
+    @Override
+    public void readsNeedLocks() {
+        reads = null;
+        int[] checked = transaction.indexes(false);
+        awaited += checked.length;
+        send(checked);
     }
 
+    @Override
+    public void readsFailed(Failure obstacle) {
+        end(RunOutcome.ABORTED, obstacle);
+    }
+
+    private void conclude() {
+        Failure refusal = answers.refusal();
+        if (!listener.wantsCommit()) {
+            // The client has been told that this attempt writes nothing.
+            end(RunOutcome.ABORTED, null);
+        } else if (refusal != null) {
+            end(RunOutcome.failed(refusal), refusal);
+        } else {
+            end(RunOutcome.committed(lockedKeys(), answers.results()), null);
+        }
+    }
+
+    private void end(RunOutcome outcome, @Nullable Failure obstacle) {
+        over = true;
+        if (reads != null) {
+            reads.cancel();
+        }
+        listener.locksEnded(outcome, obstacle);
+    }
+
+    private List<LockedKey> lockedKeys() {
+        return Arrays.stream(keys).filter(Objects::nonNull).toList();
+    }
+
+    /** Whether the commit ends all intents that these locks may have left. */
     boolean areListedIn(RecordedRun commit) {
-        return commit.outcome().unresolved().equals(Arrays.asList(keys));
-    }
-
-    void releaseValues() {
-        values.clear();
-        coordinator.capacity.hold(-heldBytes);
-        heldBytes = 0;
+        return awaited == 0 && commit.outcome().unresolved().equals(lockedKeys());
     }
 
     /** Locks that are still under way are dropped when they answer. */
     void drop() {
         dropped = true;
-        releaseValues();
+        answers.releaseValues();
         List<Key> answeredKeys = List.copyOf(toDrop);
         toDrop.clear();
         dropping += answeredKeys.size();
-        answeredKeys.forEach(key -> coordinator.steps.release(key, new Resolve(run, 0), result -> {
+        answeredKeys.forEach(key -> coordinator.steps.release(releasing, key, new Resolve(run, 0), result -> {
             dropping--;
             afterDrops(afterDrops);
         }));

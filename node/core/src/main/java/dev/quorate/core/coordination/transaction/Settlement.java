@@ -94,7 +94,9 @@ final class Settlement {
         }
 
         void start() {
-            keys.forEach(locked -> steps.release(locked.key(), new Resolve(run, locked.version()), this::ended));
+            StepWindow window = new StepWindow();
+            keys.forEach(
+                    locked -> steps.release(window, locked.key(), new Resolve(run, locked.version()), this::ended));
         }
 
         private void ended(Result<StepAnswer> result) {

@@ -75,6 +75,28 @@ final class StepSender {
         send(key, step, deadlineNanos, () -> open <= MAX_OPEN, done);
     }
 
+    /** As {@link #send}, for one of many keys. {@code done} is not called if the step is no longer wanted at its turn. */
+    void send(
+            StepWindow window,
+            Key key,
+            TransactionStep step,
+            long deadlineNanos,
+            BooleanSupplier wanted,
+            Consumer<Result<StepAnswer>> done) {
+        window.add(ended -> {
+            if (wanted.getAsBoolean()) {
+                send(key, step, deadlineNanos, wanted, done.andThen(result -> ended.run()));
+            } else {
+                ended.run();
+            }
+        });
+    }
+
+    /** As {@link #release}, for one of many keys. */
+    void release(StepWindow window, Key key, TransactionStep step, Consumer<Result<StepAnswer>> done) {
+        window.add(ended -> release(key, step, done.andThen(result -> ended.run())));
+    }
+
     private final class OpenStep {
         private final Key key;
         private final TransactionStep step;

@@ -4,8 +4,8 @@ import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
-import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientTransaction;
+import dev.quorate.core.operation.ClientTransaction.ActionResult;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * One attempt at a transaction, on one node, which goes through the phases of {@link TransactionPhase}. Any number of attempts of a request may be under
  * way, and share its runs. The client is answered at its deadline at the latest, and the attempt then still ends its run. Confined to the event loop.
  */
-final class TransactionAttempt implements RunLocks.LockListener {
+final class TransactionAttempt implements RunLocks.LockListener, CheckReads.ReadListener {
     private final TransactionCoordinator coordinator;
     private final NodeContext node;
     private final CheckedTransaction transaction;
@@ -46,6 +46,7 @@ final class TransactionAttempt implements RunLocks.LockListener {
     private final DeadlineWheel.Handle timer;
 
     private TransactionPhase phase = TransactionPhase.STARTING;
+    private ActionAnswers answers;
     private @Nullable RunLocks locks;
     private @Nullable Failure lastObstacle;
     /** As the record has said last. */
@@ -69,6 +70,7 @@ final class TransactionAttempt implements RunLocks.LockListener {
         this.lateMillis = lateMillis(transaction.startMillis(), startMillis + timeout.toMillis());
         this.done = done;
         this.ended = ended;
+        this.answers = new ActionAnswers(coordinator, transaction);
         this.timer = node.timers().after(timeout, () -> answer(Result.failed(unfinished())));
     }
 
@@ -83,7 +85,48 @@ final class TransactionAttempt implements RunLocks.LockListener {
         return Math.max(0, ((startMillis + spanMillis / 2) / stepMillis + 1) * stepMillis);
     }
 
-    void startRun() {
+    /** A transaction that changes no key needs no record, unless it meets a writer (transactions.md M10). */
+    void start() {
+        if (transaction.writes() || !(readsChecks() || transaction.actions().isEmpty())) {
+            startRun();
+            return;
+        }
+        enter(TransactionPhase.READING);
+        CheckReads reads = new CheckReads(coordinator, transaction, answers, deadlineNanos, this);
+        reads.begin();
+        reads.afterLocks();
+    }
+
+    private boolean readsChecks() {
+        return node.ring().state().allows(Feature.CHECKS_WITHOUT_LOCKS);
+    }
+
+    @Override
+    public void readsAgree() {
+        Failure refusal = answers.refusal();
+        if (refusal == null) {
+            acknowledge(answers.results());
+            enter(TransactionPhase.DONE);
+        } else {
+            coordinator.failed.increment();
+            fail(refusal);
+        }
+    }
+
+    @Override
+    public void readsNeedLocks() {
+        answers.releaseValues();
+        enter(TransactionPhase.STARTING);
+        startRunInTime();
+    }
+
+    @Override
+    public void readsFailed(Failure obstacle) {
+        lastObstacle = obstacle;
+        fail(StepSender.lasts(obstacle) || obstacle.kind() == Failure.Kind.OVERLOADED ? obstacle : unfinished());
+    }
+
+    private void startRun() {
         if (closed == 0 && !commitsInTwoRounds()) {
             begin();
         } else if (restarts > 0) {
@@ -123,7 +166,7 @@ final class TransactionAttempt implements RunLocks.LockListener {
     private boolean mayGoOnAfter(Result<StepAnswer> result) {
         if (result instanceof Result.Failed<StepAnswer> failed) {
             lastObstacle = failed.failure();
-            boolean tooLate = lastObstacle.kind() == Failure.Kind.OUTCOME_UNKNOWN && !transaction.reads();
+            boolean tooLate = lastObstacle.kind() == Failure.Kind.OUTCOME_UNKNOWN && transaction.writes();
             fail(tooLate || StepSender.lasts(lastObstacle) ? lastObstacle : unfinished());
         } else if (answered) {
             enter(TransactionPhase.DONE);
@@ -151,7 +194,7 @@ final class TransactionAttempt implements RunLocks.LockListener {
         TransactionRecord record = Objects.requireNonNull(recorded(result).record());
         RecordedRun run = record.run();
         if (run != null && !isOwn(run)) {
-            fail(otherActions());
+            fail(otherActions(run));
         } else if (run != null && run.outcome().status() == RunStatus.PENDING) {
             lock(run.name(transaction.record()));
         } else {
@@ -162,12 +205,15 @@ final class TransactionAttempt implements RunLocks.LockListener {
     private void lock(Intent.Run run) {
         enter(TransactionPhase.LOCKING);
         lastObstacle = null;
-        locks = new RunLocks(coordinator, transaction, run, this);
-        locks.take(
+        answers = new ActionAnswers(coordinator, transaction);
+        RunLocks.LockTimes times = new RunLocks.LockTimes(
                 run.isNamed() ? startMillis : run.begunMillis(),
-                coordinator.health.lockTimeoutMillis(restarts),
+                coordinator.health.lockTimeoutMillis(
+                        restarts, transaction.actions().size()),
                 lateMillis,
                 deadlineNanos);
+        locks = new RunLocks(coordinator, transaction, run, times, answers, this);
+        locks.take(readsChecks() && transaction.writes());
     }
 
     @Override
@@ -206,9 +252,9 @@ final class TransactionAttempt implements RunLocks.LockListener {
         if (run != null && isOwn(run)) {
             follow(record);
         } else if (answer.tooLate() || mayHaveLostCommit(own.run(), record)) {
-            fail(transaction.reads() ? unfinished() : tooLate());
+            fail(transaction.writes() ? tooLate() : unfinished());
         } else if (run != null) {
-            fail(otherActions());
+            fail(otherActions(run));
         } else {
             follow(record);
         }
@@ -235,11 +281,25 @@ final class TransactionAttempt implements RunLocks.LockListener {
                 transaction.startMillis(), node.clock().wallMillis(), config().transactionWindow());
     }
 
-    private static Failure otherActions() {
-        return ClientGate.invalid(
-                        "request_id",
-                        "it was used for a transaction with other actions. Nothing was written: give each transaction an id of its own")
-                .failure();
+    /** Only after a failure may the program take a new id. Otherwise it could pay twice (transactions.md M8). */
+    private static Failure otherActions(RecordedRun first) {
+        return switch (first.outcome().status()) {
+            case COMMITTED ->
+                otherActions(
+                        "committed",
+                        "has committed. This call has added nothing to it: if it was meant as a repetition, the work is done");
+            case FAILED -> otherActions("failed", "has failed. Nothing was written: give these actions a new id");
+            case PENDING, ABORTED ->
+                otherActions(
+                        "unknown",
+                        "may have committed by now. This call has written nothing: repeat the first actions to learn their outcome");
+        };
+    }
+
+    private static Failure otherActions(String outcome, String text) {
+        return ClientGate.invalid("request_id", "it was used for a transaction with other actions, which " + text)
+                .failure()
+                .with("first_outcome", outcome);
     }
 
     /** Every final answer comes from the record, since the request's own commit may have broken a condition (transactions.md M8). */
@@ -261,7 +321,9 @@ final class TransactionAttempt implements RunLocks.LockListener {
         coordinator.aborted.increment();
         restarts++;
         // A refusal that the record has not taken is not final, since another attempt may still commit.
-        if (lastObstacle != null && StepSender.lasts(lastObstacle) && !RunLocks.isRefusal(lastObstacle)) {
+        if (lastObstacle != null
+                && StepSender.lasts(lastObstacle)
+                && (!ActionAnswers.isRefusal(lastObstacle) || transaction.reads())) {
             fail(lastObstacle);
         } else if (locks == null) {
             startRunInTime();
@@ -286,7 +348,7 @@ final class TransactionAttempt implements RunLocks.LockListener {
         boolean answersAtOnce = commitsInTwoRounds() && !transaction.writesToFeed(coordinator.local.keyspace());
         coordinator.settlement.complete(transaction.record(), commit, resolved -> {
             if (resolved || answersAtOnce) {
-                acknowledge(commit);
+                acknowledge(commit.outcome().results());
             } else {
                 answer(Result.failed(unfinished()));
             }
@@ -297,22 +359,20 @@ final class TransactionAttempt implements RunLocks.LockListener {
             enter(TransactionPhase.DONE);
         });
         if (answersAtOnce) {
-            acknowledge(commit);
+            acknowledge(commit.outcome().results());
         }
     }
 
-    private void acknowledge(RecordedRun commit) {
+    private void acknowledge(List<ActionResult> results) {
         if (!answered) {
             coordinator.committed.increment();
-            List<ClientAnswer> values =
-                    transaction.reads() ? Objects.requireNonNull(locks).values() : List.of();
-            answer(Result.of(new TransactionAnswer(commit.outcome().results(), values)));
+            answer(Result.of(new TransactionAnswer(results, answers.values())));
         }
     }
 
     /** What the client learns if the attempt ends now. */
     private Failure unfinished() {
-        if (phase.mayHaveCommitted() && !transaction.reads()) {
+        if (phase.mayHaveCommitted() && transaction.writes()) {
             return Failure.of(Failure.Kind.DEADLINE)
                     .with(
                             "cause",
@@ -339,9 +399,7 @@ final class TransactionAttempt implements RunLocks.LockListener {
         if (!answered) {
             answered = true;
             timer.cancel();
-            if (locks != null) {
-                locks.releaseValues();
-            }
+            answers.releaseValues();
             done.accept(result);
         }
     }

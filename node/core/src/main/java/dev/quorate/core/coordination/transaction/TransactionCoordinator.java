@@ -30,9 +30,10 @@ public final class TransactionCoordinator {
     final Metrics.Counter committed;
     final Metrics.Counter failed;
     final Metrics.Counter aborted;
+    final Metrics.Counter lockedChecks;
 
     private final ActionChecks checks;
-    private final TransactionQueue queue;
+    private final TransactionPause pause;
 
     public TransactionCoordinator(
             LocalReplica local,
@@ -48,7 +49,10 @@ public final class TransactionCoordinator {
         this.settlement = new Settlement(local, steps);
         this.health = new RecordHealth(local);
         this.checks = new ActionChecks(local, gate);
-        this.queue = new TransactionQueue(local.node(), local.config().defaultTimeout());
+        this.pause = new TransactionPause(
+                local.node(),
+                capacity,
+                new TransactionQueue(local.node(), capacity, local.config().defaultTimeout()));
         registers.settleWith(settlement::settle);
         Metrics metrics = local.node().metrics();
         this.committed = metrics.counter(
@@ -56,15 +60,18 @@ public final class TransactionCoordinator {
         this.failed = metrics.counter("transactions_failed_total", "Transactions refused by a condition or an action");
         this.aborted = metrics.counter(
                 "transactions_aborted_total", "Runs of transactions that were aborted, and mostly begun again");
+        this.lockedChecks = metrics.counter(
+                "transaction_checks_locked_total",
+                "Times that checks or atomic reads have met a writer, and locked their keys");
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
     public void transact(ClientTransaction request, Duration timeout, Consumer<Result<TransactionAnswer>> done) {
-        queue.add(request, timeout, new TransactionQueue.QueuedTransaction() {
+        pause.add(request, timeout, new TransactionQueue.QueuedTransaction() {
             @Override
             public void start(Duration left, Runnable ended) {
                 try {
-                    new TransactionAttempt(TransactionCoordinator.this, checked(request), left, done, ended).startRun();
+                    new TransactionAttempt(TransactionCoordinator.this, checked(request), left, done, ended).start();
                 } catch (ClientGate.RefusedException refused) {
                     refuse(refused.failure());
                     ended.run();
@@ -83,6 +90,10 @@ public final class TransactionCoordinator {
             throw new ClientGate.RefusedException(local.clockGate().failure());
         }
         return checks.check(request);
+    }
+
+    public TransactionPause pause() {
+        return pause;
     }
 
     /** Those that end a transaction go on after its client has the answer. */

@@ -5,13 +5,16 @@ package dev.quorate.core.coordination.transaction;
  *
  * <pre>
  * Phase        Event                                             Next phase
+ * STARTING     no key is changed                                 READING
+ * READING      the reads agree                                   DONE
+ * READING      they meet a writer                                STARTING
  * STARTING     the record's owners seem fit                      LOCKING
  * STARTING     they do not                                       PREPARING
  * PREPARING    a majority of them has answered                   LOCKING
  * STARTING     the ring has level 11                             BEGINNING
  * BEGINNING    the record is pending                             LOCKING
- * LOCKING      all keys are locked                               COMMITTING
- * LOCKING      a lock is refused, or has no answer               GIVING_UP
+ * LOCKING      all keys are locked or checked                    COMMITTING
+ * LOCKING      an action is refused, or a key has no answer      GIVING_UP
  * BEGINNING,   the record has a commit of this request           RESOLVING
  * COMMITTING,  it has a failure                                  DONE
  * GIVING_UP    it has no outcome, and time is left               STARTING
@@ -21,11 +24,13 @@ package dev.quorate.core.coordination.transaction;
 enum TransactionPhase {
     /** The drops of the run before, if there was one. */
     STARTING,
+    /** The reads of a transaction that has no record. */
+    READING,
     /** A term of the record. */
     PREPARING,
     /** A pending record. */
     BEGINNING,
-    /** The locks. */
+    /** The locks, and the reads of the checked keys. */
     LOCKING,
     /** The record, to which a commit is on its way. */
     COMMITTING,
@@ -38,8 +43,9 @@ enum TransactionPhase {
     boolean leadsTo(TransactionPhase next) {
         boolean asksRecord = this == BEGINNING || this == COMMITTING || this == GIVING_UP;
         return switch (next) {
-            case STARTING, RESOLVING -> asksRecord;
-            case PREPARING, BEGINNING -> this == STARTING;
+            case STARTING -> asksRecord || this == READING;
+            case RESOLVING -> asksRecord;
+            case READING, PREPARING, BEGINNING -> this == STARTING;
             case LOCKING -> this == STARTING || this == PREPARING || this == BEGINNING;
             case COMMITTING, GIVING_UP -> this == LOCKING;
             case DONE -> this != DONE && this != LOCKING;

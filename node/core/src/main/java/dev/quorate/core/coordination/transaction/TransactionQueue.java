@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  * times of {@link ClientQueue}. If all were started, they would share the nodes' time, and none would end before its deadline (transactions.md M14).
  *
  * <p>A transaction first passes the lines of its own keys, and then that of the loop. So those that wait for one busy key take only a part of the loop's
- * limit. {@link Capacity} bounds how many wait. Confined to the event loop.
+ * limit. They wait only while {@link Capacity} is at most half used, since the steps of the others need the rest. Confined to the event loop.
  */
 final class TransactionQueue {
+    static final int MAX_LOAD_PERCENT = 50;
+
     private static final int MAX_WEIGHT_OF_KEY = TransactionCoordinator.MAX_KEYS_UNDER_WAY / 4;
 
     /** A transaction that wants to start. Exactly one of its methods is called. */
@@ -37,19 +39,28 @@ final class TransactionQueue {
         void refuse(Failure failure);
     }
 
+    /** The readers of a key have a line of their own, since they seldom delay its writers. */
+    private record LineName(Bytes key, boolean writes) {
+        static LineName of(KeyAction action) {
+            return new LineName(action.key(), action.write() != null);
+        }
+    }
+
     private final NodeContext node;
+    private final Capacity capacity;
     private final Duration maxCounted;
     private final Metrics.Counter refused;
     private final Line ofLoop = new Line(TransactionCoordinator.MAX_KEYS_UNDER_WAY);
     // Equal keys of different buckets share a line. Only used for look-ups: its order is never visible.
-    private final Map<Bytes, Line> ofKeys = new HashMap<>();
+    private final Map<LineName, Line> ofKeys = new HashMap<>();
     /** Transactions that have ended, and whose lines are still to move on. Those that start then may end at once. */
     private final ArrayDeque<TransactionPlace> ending = new ArrayDeque<>();
 
     private int waiting;
 
     /** @param maxCounted keys count no longer than this, so that a dead owner does not stop all transactions */
-    TransactionQueue(NodeContext node, Duration maxCounted) {
+    TransactionQueue(NodeContext node, Capacity capacity, Duration maxCounted) {
+        this.capacity = capacity;
         this.node = node;
         this.maxCounted = maxCounted;
         Metrics metrics = node.metrics();
@@ -134,7 +145,7 @@ final class TransactionQueue {
         void advance() {
             if (!countsForKeys) {
                 for (KeyAction action : actions) {
-                    Line line = ofKeys.get(action.key());
+                    Line line = ofKeys.get(LineName.of(action));
                     if (line != null && line.isFull()) {
                         await(line);
                         return;
@@ -142,7 +153,8 @@ final class TransactionQueue {
                 }
                 countsForKeys = true;
                 for (KeyAction action : actions) {
-                    ofKeys.computeIfAbsent(action.key(), first -> new Line(MAX_WEIGHT_OF_KEY)).weight += actions.size();
+                    ofKeys.computeIfAbsent(LineName.of(action), first -> new Line(MAX_WEIGHT_OF_KEY)).weight +=
+                            actions.size();
                 }
             }
             if (ofLoop.isFull()) {
@@ -158,6 +170,10 @@ final class TransactionQueue {
         private void await(Line line) {
             line.add(this);
             waiting++;
+            if (capacity.load() > MAX_LOAD_PERCENT) {
+                refuse(line);
+                return;
+            }
             Duration left = ClientQueue.maxWait(timeout, line.standing).minus(waited());
             timer = node.timers().after(left.isNegative() ? Duration.ZERO : left, () -> refuse(line));
         }
@@ -205,11 +221,11 @@ final class TransactionQueue {
             ofLoop.weight -= countsForLoop ? actions.size() : 0;
             ofLoop.moveOn();
             for (KeyAction action : actions) {
-                Line line = Objects.requireNonNull(ofKeys.get(action.key()));
+                Line line = Objects.requireNonNull(ofKeys.get(LineName.of(action)));
                 line.weight -= actions.size();
                 line.moveOn();
                 if (line.weight == 0) {
-                    ofKeys.remove(action.key());
+                    ofKeys.remove(LineName.of(action));
                 }
             }
         }

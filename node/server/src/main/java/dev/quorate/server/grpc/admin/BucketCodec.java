@@ -94,7 +94,7 @@ final class BucketCodec {
         if (bucket.expireAfterSeconds() != 0) {
             settings.setExpireAfter(Duration.newBuilder().setSeconds(bucket.expireAfterSeconds()));
         }
-        if (bucket.feed().isOn()) {
+        if (bucket.feed().isSet()) {
             settings.setChanges(Duration.newBuilder().setSeconds(bucket.feed().retentionSeconds()));
         }
         if (bucket.local()) {

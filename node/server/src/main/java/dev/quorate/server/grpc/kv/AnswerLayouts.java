@@ -72,6 +72,7 @@ final class AnswerLayouts {
     static void query(FieldWriter out, ClientQuery.QueryAnswer answer) {
         entries(out, QueryResponse.ENTRIES_FIELD_NUMBER, answer.keys());
         out.bytes(QueryResponse.RESUME_AFTER_FIELD_NUMBER, answer.resumeAfter());
+        out.int64(QueryResponse.COUNT_FIELD_NUMBER, answer.count());
     }
 
     static void changes(FieldWriter out, ClientChanges.ChangesAnswer answer) {

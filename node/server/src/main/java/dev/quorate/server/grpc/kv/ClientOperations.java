@@ -9,6 +9,8 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientHold;
+import dev.quorate.core.operation.ClientPause;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
@@ -81,7 +83,9 @@ public final class ClientOperations {
         TRANSACT_GET("transact_get"),
         QUERY("query"),
         SCAN("scan"),
-        CHANGES("changes");
+        CHANGES("changes"),
+        PAUSE("pause_transactions"),
+        HOLD("hold_changes");
 
         private final String logName;
 
@@ -100,7 +104,7 @@ public final class ClientOperations {
         CallAdvice.Effect effect() {
             return switch (this) {
                 case GET, QUERY, SCAN -> CallAdvice.Effect.READ;
-                case TOUCH, CHANGES, TRANSACT_GET -> CallAdvice.Effect.FIXED_READ;
+                case TOUCH, CHANGES, TRANSACT_GET, PAUSE, HOLD -> CallAdvice.Effect.FIXED_READ;
                 case TRANSACT_WRITE -> CallAdvice.Effect.TRANSACTION;
                 case PUT, DELETE -> CallAdvice.Effect.REPLACE;
                 case INCREMENT -> CallAdvice.Effect.INCREMENT;
@@ -108,9 +112,9 @@ public final class ClientOperations {
             };
         }
 
-        /** Such a page may wait for long on purpose, which that of a query never does. */
+        /** Such a page, or a call of a backup, may wait for long on purpose, which the page of a query never does. */
         boolean isPage() {
-            return this == SCAN || this == CHANGES;
+            return this == SCAN || this == CHANGES || this == PAUSE || this == HOLD;
         }
 
         static OperationKind of(ClientWrite write) {
@@ -316,6 +320,40 @@ public final class ClientOperations {
                 timeout,
                 requestBytes,
                 recipient);
+    }
+
+    /** @param timeout null for the default */
+    void pause(
+            CallContext call,
+            Result<ClientPause> request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientPause.PauseAnswer> recipient) {
+        ClientPause pause = valid(request, recipient);
+        if (pause != null && passes(call.credential().objectionTo(pause), recipient)) {
+            run(
+                    call,
+                    OperationKind.PAUSE,
+                    "",
+                    null,
+                    left -> router.pause(pause, left),
+                    timeout,
+                    requestBytes,
+                    recipient);
+        }
+    }
+
+    /** @param timeout null for the default */
+    void holdFeeds(
+            CallContext call,
+            Result<ClientHold> request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientHold.HoldAnswer> recipient) {
+        ClientHold hold = valid(request, recipient);
+        if (hold != null && passes(call.credential().objectionToHold(), recipient)) {
+            run(call, OperationKind.HOLD, "", null, left -> router.hold(hold, left), timeout, requestBytes, recipient);
+        }
     }
 
     /** Admits a call of many operations; returns null, or why it is refused. */
@@ -572,7 +610,7 @@ public final class ClientOperations {
         }
 
         @Override
-        public void startAgain(@Nullable Duration left) {
+        public void start(@Nullable Duration left) {
             recipient.waits(false);
             again.accept(left, this);
         }
@@ -667,7 +705,7 @@ public final class ClientOperations {
             case TRANSACT_WRITE, TRANSACT_GET -> transactionNanos;
             case QUERY -> queryNanos;
             case SCAN -> scanNanos;
-            case CHANGES -> changesNanos;
+            case CHANGES, PAUSE, HOLD -> changesNanos;
         };
     }
 
@@ -684,7 +722,7 @@ public final class ClientOperations {
         if (answer instanceof ClientChanges.ChangesAnswer page) {
             return bytesOfAll(page.keys());
         }
-        return ((ClientAnswer) answer).valueBytes();
+        return answer instanceof ClientAnswer ofKey ? ofKey.valueBytes() : 0;
     }
 
     private static long bytesOfAll(List<ClientScan.ScannedKey> keys) {

@@ -78,6 +78,7 @@ public final class KvCodec {
                 ProtoValues.copyOf(request.getAfter()),
                 count(true, request.getLimit()).orElseThrow(),
                 request.getKeysOnly(),
+                request.getCountOnly(),
                 consistency,
                 count(options.hasR(), options.getR()),
                 count(options.hasPr(), options.getPr()),
@@ -100,7 +101,8 @@ public final class KvCodec {
                 first,
                 last,
                 ProtoValues.copyOf(request.getCursor()),
-                Duration.ofSeconds(Math.min(wait.getSeconds(), Integer.MAX_VALUE), wait.getNanos())));
+                Duration.ofSeconds(Math.min(wait.getSeconds(), Integer.MAX_VALUE), wait.getNanos()),
+                request.getWithLocks()));
     }
 
     private static <A> Result<A> invalidHash(String field) {

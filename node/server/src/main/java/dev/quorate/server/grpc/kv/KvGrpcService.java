@@ -5,9 +5,11 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.HoldChangesRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
+import dev.quorate.proto.kv.v1.PauseTransactionsRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.TransactGetRequest;
@@ -107,7 +109,9 @@ public final class KvGrpcService implements BindableService {
                         pageMethod(KvServiceGrpc.getChangesMethod(), this::changes),
                         pageMethod(KvServiceGrpc.getQueryMethod(), this::query),
                         pageMethod(KvServiceGrpc.getTransactWriteMethod(), this::transactWrite),
-                        pageMethod(KvServiceGrpc.getTransactGetMethod(), this::transactGet)));
+                        pageMethod(KvServiceGrpc.getTransactGetMethod(), this::transactGet),
+                        pageMethod(KvServiceGrpc.getPauseTransactionsMethod(), this::pauseTransactions),
+                        pageMethod(KvServiceGrpc.getHoldChangesMethod(), this::holdChanges)));
     }
 
     private static <Q, A extends WireMessage> ServerMethodDefinition<Q, A> method(
@@ -173,6 +177,26 @@ public final class KvGrpcService implements BindableService {
         operations.transact(
                 CallContext.current(),
                 TransactionCodec.get(request),
+                timeLeft(),
+                request.getSerializedSize(),
+                recipient);
+    }
+
+    private void pauseTransactions(PauseTransactionsRequest request, StreamObserver<WireMessage> observer) {
+        var recipient = new UnaryCall<>(observer, BackupCallCodec::paused);
+        operations.pause(
+                CallContext.current(),
+                BackupCallCodec.pause(request),
+                timeLeft(),
+                request.getSerializedSize(),
+                recipient);
+    }
+
+    private void holdChanges(HoldChangesRequest request, StreamObserver<WireMessage> observer) {
+        var recipient = new UnaryCall<>(observer, BackupCallCodec::held);
+        operations.holdFeeds(
+                CallContext.current(),
+                BackupCallCodec.hold(request),
                 timeLeft(),
                 request.getSerializedSize(),
                 recipient);

@@ -3,6 +3,7 @@ package dev.quorate.server.grpc.kv;
 import com.google.rpc.Status;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.runtime.ClientQueue;
+import dev.quorate.core.runtime.LoneOperation;
 import dev.quorate.core.runtime.Standstill;
 import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.PipelineResponse;
@@ -378,13 +379,14 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         var arrival = new WaitingTransaction.Arrival(user(), arrivedNanos(), writeUnreadSinceNanos(), timeout());
         PipelinedOperation operation = take();
         var transaction = new StreamedTransaction(operation, request);
-        if (!queue.holdsBackTransactions()) {
+        // The queue refuses no operation whose time was over on arrival, so that one would wait for ever.
+        if (!queue.holdsBackTransactions() || left != null && left.compareTo(Duration.ZERO) <= 0) {
             transaction.run(left);
         } else if (queue.isFull()) {
             operations.refuseForMemory(call, transaction);
         } else {
             transaction.waits(true);
-            WaitingTransaction.enter(queue, arrival, transaction, operation.size());
+            new WaitingTransaction(queue, arrival, transaction, operation.size()).enter();
         }
     }
 
@@ -519,7 +521,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
 
     /** A transaction or an atomic read of the stream. */
     private final class StreamedTransaction extends StreamedOperation<TransactionAnswer>
-            implements WaitingTransaction.PendingTransaction {
+            implements LoneOperation.PendingOperation {
         private final TransactionRequest request;
         private final int size;
 

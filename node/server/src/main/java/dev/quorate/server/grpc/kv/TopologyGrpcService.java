@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sends clients the ring, so that they can ask an owner of a key directly. */
 public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServiceImplBase {
@@ -54,9 +55,11 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
 
     @Override
     public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> observer) {
-        GetTopologyResponse.Builder response = GetTopologyResponse.newBuilder().setLimits(limits);
+        User user = AccessInterceptor.credential().user();
+        GetTopologyResponse.Builder response =
+                GetTopologyResponse.newBuilder().setLimits(limits).setAdmin(user != null && user.admin());
         if (request.getKnownEpoch() != epoch()) {
-            response.setTopology(topology());
+            response.setTopology(topology(user));
         }
         if (node.time().isKnown()) {
             response.setTime(ProtoValues.timestamp(node.time().wallMillis()));
@@ -64,12 +67,11 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
         Answers.send(observer, response.build());
     }
 
-    private Topology topology() {
+    private Topology topology(@Nullable User user) {
         List<NodeEntry> active = members.get().stream()
                 .filter(entry -> entry.status().isActive())
                 .toList();
         Topology.Builder topology = owners(active).toBuilder();
-        User user = AccessInterceptor.credential().user();
         for (Bucket bucket : shard.replica().keyspace().buckets()) {
             if (user != null && user.maySee(bucket.name())) {
                 topology.addBuckets(Topology.Bucket.newBuilder()

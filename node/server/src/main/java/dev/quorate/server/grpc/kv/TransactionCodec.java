@@ -34,6 +34,9 @@ final class TransactionCodec {
             return Result.failed(Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
                     .with("cause", "gRPC has repeated a transaction that has no request_id"));
         }
+        if (request.getActionsCount() > ClientTransaction.MAX_ACTIONS) {
+            return tooMany(false, request.getActionsCount());
+        }
         List<KeyAction> actions = new ArrayList<>();
         for (TransactWriteRequest.Action action : request.getActionsList()) {
             Failure flaw = flawOf(action);
@@ -42,7 +45,8 @@ final class TransactionCodec {
             }
             String bucket = KvCodec.bucketName(action.getBucket());
             Bytes key = ProtoValues.copyOf(action.getKey());
-            actions.add(new KeyAction(bucket, key, conditionOf(action), writeOf(action, bucket, key)));
+            actions.add(
+                    new KeyAction(bucket, key, conditionOf(action), writeOf(action, bucket, key), action.getKeepTtl()));
         }
         // The time 0 would stand for none.
         long startMillis = request.hasStartTime() ? Math.max(1, millisOf(request.getStartTime())) : 0;
@@ -51,6 +55,9 @@ final class TransactionCodec {
     }
 
     static Result<ClientTransaction> get(TransactGetRequest request) {
+        if (request.getItemsCount() > ClientTransaction.MAX_ACTIONS) {
+            return tooMany(true, request.getItemsCount());
+        }
         return Result.of(ClientTransaction.reading(request.getItemsList().stream()
                 .map(item -> new KeyAction(
                         KvCodec.bucketName(item.getBucket()),
@@ -58,6 +65,11 @@ final class TransactionCodec {
                         KeyCondition.NONE,
                         null))
                 .toList()));
+    }
+
+    /** A message may have millions of empty actions, which would take far more memory than their bytes. */
+    static Result<ClientTransaction> tooMany(boolean reads, long count) {
+        return Result.failed(ClientTransaction.tooManyKeys(reads, count, ClientTransaction.MAX_ACTIONS));
     }
 
     /** A client that sets a flag to false may mean the opposite, and must not lose its condition unnoticed. */
@@ -69,6 +81,17 @@ final class TransactionCodec {
         if (action.hasDelete() && !action.getDelete()) {
             return StatusMapping.invalidField("delete", "it is set to false: leave it out to only check the key");
         }
+        if ((action.hasAtLeast() || action.hasAtMost()) && !action.hasIncrement()) {
+            return StatusMapping.invalidField(
+                    action.hasAtLeast() ? "at_least" : "at_most", "only an increment has bounds");
+        }
+        if (action.getKeepTtl() && (!action.hasPut() || action.hasKeptExpiry())) {
+            return StatusMapping.invalidField(
+                    "keep_ttl",
+                    action.hasPut()
+                            ? "it cannot be combined with kept_expiry: leave out one of them"
+                            : "only a put has it. An increment always keeps the expiry");
+        }
         boolean expires = action.getExpiryCase() != TransactWriteRequest.Action.ExpiryCase.EXPIRY_NOT_SET;
         return expires && !action.hasPut() && !action.hasIncrement()
                 ? StatusMapping.invalidField("expiry", "only a put or an increment has one")
@@ -76,12 +99,16 @@ final class TransactionCodec {
     }
 
     private static KeyCondition conditionOf(TransactWriteRequest.Action action) {
-        return switch (action.getConditionCase()) {
+        KeyCondition before = switch (action.getConditionCase()) {
             // No key has a version beyond the signed range.
             case IF_VERSION -> new KeyCondition(action.getIfVersion() < 0 ? Long.MAX_VALUE : action.getIfVersion());
             case IF_PRESENT -> KeyCondition.PRESENT;
+            case IF_VALUE -> KeyCondition.ofValue(ProtoValues.copyOf(action.getIfValue()));
             case CONDITION_NOT_SET -> KeyCondition.NONE;
         };
+        return before.within(
+                action.hasAtLeast() ? action.getAtLeast() : Long.MIN_VALUE,
+                action.hasAtMost() ? action.getAtMost() : Long.MAX_VALUE);
     }
 
     private static @Nullable ClientWrite writeOf(TransactWriteRequest.Action action, String bucket, Bytes key) {

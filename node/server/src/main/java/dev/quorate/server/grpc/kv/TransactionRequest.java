@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionRequest implements PipelinedRequest {
     private final MessageLite.Builder fields;
+    /** Of a request that has too many, and waits without them. */
+    private long droppedKeys;
 
     private TransactionRequest(boolean reads) {
         this.fields = reads ? TransactGetRequest.newBuilder() : TransactWriteRequest.newBuilder();
@@ -30,7 +32,18 @@ final class TransactionRequest implements PipelinedRequest {
                 ? same
                 : new TransactionRequest(reads);
         in.mergeIntoGenerated(request.fields);
+        if (request.keys() > ClientTransaction.MAX_ACTIONS) {
+            request.droppedKeys = request.keys();
+            request.fields.clear();
+        }
         return request;
+    }
+
+    private long keys() {
+        return droppedKeys
+                + (fields instanceof TransactGetRequest.Builder get
+                        ? get.getItemsCount()
+                        : ((TransactWriteRequest.Builder) fields).getActionsCount());
     }
 
     @Override
@@ -40,6 +53,9 @@ final class TransactionRequest implements PipelinedRequest {
 
     /** @param repeated whether gRPC has repeated the call */
     Result<ClientTransaction> decoded(String user, boolean repeated) {
+        if (droppedKeys > 0) {
+            return TransactionCodec.tooMany(reads(), droppedKeys);
+        }
         return reads()
                 ? TransactionCodec.get((TransactGetRequest) fields.build())
                 : TransactionCodec.write((TransactWriteRequest) fields.build(), user, repeated);

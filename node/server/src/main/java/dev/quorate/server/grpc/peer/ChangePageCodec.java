@@ -25,6 +25,7 @@ final class ChangePageCodec {
                 .setStamp(request.position().stamp())
                 .setHorizonSeconds(request.horizonSeconds())
                 .setMaxKeys(request.maxKeys())
+                .setWithLocks(request.withLocks())
                 .build();
     }
 
@@ -41,7 +42,8 @@ final class ChangePageCodec {
                 AntiEntropyCodec.hash(message.getLast()),
                 position(message.getLogId(), message.getStamp()),
                 PeerCodec.notNegative(message.getHorizonSeconds()),
-                message.getMaxKeys());
+                message.getMaxKeys(),
+                message.getWithLocks());
     }
 
     static ChangesListed message(PeerReply.ChangesListed page) {

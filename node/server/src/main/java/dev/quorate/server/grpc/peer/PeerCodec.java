@@ -125,8 +125,12 @@ final class PeerCodec {
             operation.setScanPage(LifecycleCodec.message(page));
         } else if (request instanceof PeerRequest.QueryPage page) {
             operation.setQueryPage(QueryPageCodec.message(page));
+        } else if (request instanceof PeerRequest.QuerySpans spans) {
+            operation.setQuerySpans(QueryPageCodec.message(spans));
         } else if (request instanceof PeerRequest.ChangePage page) {
             operation.setChangePage(ChangePageCodec.message(page));
+        } else if (request instanceof PeerRequest.CountLocks count) {
+            operation.setCountLocks(LockCountCodec.message(count));
         } else if (request instanceof PeerRequest.OfCollection step) {
             LifecycleCodec.put(step, operation);
         } else if (request instanceof PeerRequest.OfTopology ofTopology) {
@@ -198,8 +202,10 @@ final class PeerCodec {
             case RAISE_FLOOR ->
                 new PeerRequest.RaiseFloor(operation.getRaiseFloor().getAbove());
             case SCAN_PAGE -> LifecycleCodec.request(operation.getScanPage());
+            case QUERY_SPANS -> QueryPageCodec.request(operation.getQuerySpans());
             case QUERY_PAGE -> QueryPageCodec.request(operation.getQueryPage());
             case CHANGE_PAGE -> ChangePageCodec.request(operation.getChangePage());
+            case COUNT_LOCKS -> LockCountCodec.request(operation.getCountLocks());
             case PREPARE_RING -> RingMessageCodec.request(operation.getPrepareRing());
             case ACCEPT_RING -> RingMessageCodec.request(operation.getAcceptRing());
             case READ_ACCEPTED -> PeerRequest.ReadAccepted.INSTANCE;
@@ -216,6 +222,8 @@ final class PeerCodec {
         PeerAnswer.Builder answer = PeerAnswer.newBuilder();
         if (reply instanceof PeerReply.GroupListed page) {
             answer.setGroupListed(QueryPageCodec.message(page));
+        } else if (reply instanceof PeerReply.GroupSummarized summarized) {
+            answer.setGroupSummarized(QueryPageCodec.message(summarized));
         } else if (reply instanceof PeerReply.Inspected inspected) {
             Inspected.Builder message = Inspected.newBuilder();
             if (inspected.object() != null) {
@@ -274,6 +282,8 @@ final class PeerCodec {
             answer.setRecordsStored(AntiEntropyCodec.message(stored));
         } else if (reply instanceof PeerReply.ChangesListed page) {
             answer.setChangesListed(ChangePageCodec.message(page));
+        } else if (reply instanceof PeerReply.LocksCounted counted) {
+            answer.setLocksCounted(LockCountCodec.message(counted));
         } else if (reply instanceof PeerReply.MoveBegun) {
             answer.setMoveBegun(MoveBegun.getDefaultInstance());
         } else if (!LifecycleCodec.put(reply, answer) && !RingMessageCodec.put(reply, answer)) {
@@ -293,8 +303,10 @@ final class PeerCodec {
                         answer.getFloorWatched().getAbove(),
                         answer.getFloorWatched().getFloor());
             case SCAN_PAGE -> LifecycleCodec.reply(answer.getScanPage());
+            case GROUP_SUMMARIZED -> QueryPageCodec.reply(answer.getGroupSummarized());
             case GROUP_LISTED -> QueryPageCodec.reply(answer.getGroupListed());
             case CHANGES_LISTED -> ChangePageCodec.reply(answer.getChangesListed());
+            case LOCKS_COUNTED -> LockCountCodec.reply(answer.getLocksCounted());
             case INSPECTED ->
                 new PeerReply.Inspected(
                         answer.getInspected().hasObject()

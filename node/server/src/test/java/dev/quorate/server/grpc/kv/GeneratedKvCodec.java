@@ -89,8 +89,9 @@ final class GeneratedKvCodec {
     }
 
     static QueryResponse queryResponse(ClientQuery.QueryAnswer answer) {
-        QueryResponse.Builder response =
-                QueryResponse.newBuilder().setResumeAfter(ProtoValues.wrap(answer.resumeAfter()));
+        QueryResponse.Builder response = QueryResponse.newBuilder()
+                .setResumeAfter(ProtoValues.wrap(answer.resumeAfter()))
+                .setCount(answer.count());
         answer.keys().forEach(key -> response.addEntries(entry(key)));
         return response.build();
     }

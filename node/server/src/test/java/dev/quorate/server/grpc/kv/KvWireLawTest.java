@@ -69,6 +69,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages of the client API that have their own code have the bytes and the meaning that the generated classes give them. */
 class KvWireLawTest {
@@ -172,10 +174,11 @@ class KvWireLawTest {
         }
     }
 
-    @Test
-    void theLargestAtomicReadFitsIntoAMessageOfAPipeline() {
+    @ParameterizedTest
+    @ValueSource(ints = {128, ClientTransaction.MAX_ACTIONS})
+    void theLargestAtomicReadFitsIntoAMessageOfAPipeline(int keys) {
         long millis = 4_000_000_000_999L;
-        int valueBytes = ClientTransaction.MAX_ANSWER_BYTES / ClientTransaction.MAX_ACTIONS - 200;
+        int valueBytes = ClientTransaction.maxAnswerBytes(keys) / keys - 200;
         Sibling value = new Sibling(
                 new Dot(new Actor(9_999, 9_999, -1), 1L << 61),
                 HybridClock.ofMillis(millis),
@@ -189,14 +192,13 @@ class KvWireLawTest {
         Report report = new Report(new NodeId(9_999), majority, 9, 9, List.of());
         ClientAnswer read = new ClientAnswer(
                 List.of(value), Bytes.owning(new byte[200]), report, false, millis, millis, millis, millis);
-        var answer = new ClientTransaction.TransactionAnswer(
-                List.of(), Collections.nCopies(ClientTransaction.MAX_ACTIONS, read));
+        var answer = new ClientTransaction.TransactionAnswer(List.of(), Collections.nCopies(keys, read));
         OutcomeBatch batch = new OutcomeBatch();
         batch.epoch = batch.timeMillis = batch.leadMillis = millis;
         batch.outcomes.add(
                 WireOutcome.answered(-1, Outcome.TRANSACT_GET_FIELD_NUMBER, TransactionCodec::values, answer));
 
-        assertThat(batch.size()).isBetween(ClientTransaction.MAX_ANSWER_BYTES, KvGrpcService.MESSAGE_BYTES);
+        assertThat(batch.size()).isBetween(ClientTransaction.maxAnswerBytes(keys), KvGrpcService.MESSAGE_BYTES);
     }
 
     private static @Nullable Duration timeout(Operation operation) {
@@ -343,7 +345,7 @@ class KvWireLawTest {
                             random.nextBoolean(),
                             anyNumber(random)));
             var scan = new ClientScan.ScanAnswer(keys, anyBytes(random));
-            var query = new ClientQuery.QueryAnswer(keys, anyBytes(random));
+            var query = new ClientQuery.QueryAnswer(keys, anyBytes(random), random.nextInt(3));
             var changes = new ClientChanges.ChangesAnswer(
                     keys,
                     anyBytes(random),
@@ -457,7 +459,7 @@ class KvWireLawTest {
                         + " overwrote rewritten");
         assertHasOnly(ScanResponse.getDescriptor(), "entries next_page_token");
         assertHasOnly(ScanResponse.Entry.getDescriptor(), "bucket key siblings context partial");
-        assertHasOnly(QueryResponse.getDescriptor(), "entries resume_after");
+        assertHasOnly(QueryResponse.getDescriptor(), "entries resume_after count");
         assertHasOnly(ChangesResponse.getDescriptor(), "entries cursor complete missing_nodes caught_up");
         assertHasOnly(MultiGetResponse.getDescriptor(), "index response error");
         assertHasOnly(MultiWriteResponse.getDescriptor(), "index put delete error increment update_set");

@@ -224,6 +224,33 @@ class PipelineStreamTest {
     }
 
     @Test
+    void pausedTransactionsHoldNoOtherBack() throws Exception {
+        onLoop(() -> {
+            call.connection().queue().transactionBegan(CROWD_KEYS);
+            capacity.pauseTransactions(true);
+        });
+        onLoop(() -> stream.onNext(StreamClient.sent(transaction(1, 10).build())));
+        onLoop(() -> time.pass(Duration.ZERO));
+
+        assertThat(outcomes())
+                .singleElement()
+                .matches(outcome -> outcome.getError().getMessage().contains("linearizable"));
+    }
+
+    @Test
+    void aTransactionWithoutTimeDoesNotWaitForItsWindow() throws Exception {
+        PipelineRequest.Builder request = transaction(1, 10);
+        request.getOperationsBuilder(0).getTimeoutBuilder().setNanos(0);
+        onLoop(() -> call.connection().queue().transactionBegan(CROWD_KEYS));
+        onLoop(() -> stream.onNext(StreamClient.sent(request.build())));
+        onLoop(() -> time.pass(Duration.ZERO));
+
+        assertThat(outcomes())
+                .singleElement()
+                .matches(outcome -> outcome.getError().getCode() == io.grpc.Status.Code.DEADLINE_EXCEEDED.value());
+    }
+
+    @Test
     void aTransactionThatWouldWaitInAFullQueueIsRefusedAtOnce() throws Exception {
         onLoop(() -> {
             call.connection().queue().transactionBegan(CROWD_KEYS);

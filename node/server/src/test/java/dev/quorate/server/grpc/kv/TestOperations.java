@@ -15,7 +15,6 @@ import dev.quorate.server.grpc.calls.ClientConnections;
 import dev.quorate.server.grpc.monitoring.HotKeys;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
 import dev.quorate.server.system.SocketBuffers;
-import dev.quorate.server.system.SystemClock;
 import java.time.Duration;
 
 /** Operations on a single node whose timers never run. */
@@ -28,7 +27,7 @@ final class TestOperations {
         Here loop = new Here();
         Capacity capacity = context.capacity();
         NodeCore core =
-                new NodeCore(SingleNode.CONFIG, SingleNode.ports(new SystemClock(), loop, storage, metrics, capacity));
+                new NodeCore(SingleNode.CONFIG, SingleNode.ports(context.clock(), loop, storage, metrics, capacity));
         assertThat(core.start().toCompletableFuture()).isCompleted();
         ClientConnections connections =
                 new ClientConnections(capacity, turns, new SocketBuffers(none -> {}), loop, metrics);

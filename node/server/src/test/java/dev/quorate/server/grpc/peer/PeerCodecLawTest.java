@@ -17,6 +17,7 @@ import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.LockCensus;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
@@ -73,6 +74,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -203,7 +205,7 @@ class PeerCodecLawTest {
     }
 
     static PeerRequest anyRequest(Random random) {
-        return switch (random.nextInt(25)) {
+        return switch (random.nextInt(26)) {
             case 22 ->
                 new PeerRequest.StoreRecords(
                         new KeyHash(random.nextLong(), random.nextLong()),
@@ -220,7 +222,9 @@ class PeerCodecLawTest {
                         KeyHash.HIGHEST,
                         anyPosition(random),
                         random.nextInt(1 << 30),
-                        1 + random.nextInt(1000));
+                        1 + random.nextInt(1000),
+                        random.nextBoolean());
+            case 25 -> new PeerRequest.CountLocks(random.nextLong() | 1, Duration.ofMillis(random.nextInt(8001)));
             case 20 ->
                 new PeerRequest.Vote(
                         anyKey(random),
@@ -353,15 +357,27 @@ class PeerCodecLawTest {
                         random.nextBoolean(),
                         1 + random.nextInt(1000));
             case 5 ->
-                new PeerRequest.QueryPage(
-                        anyKey(random),
-                        random.nextInt(100),
-                        anyBytes(random, 0, 2),
-                        random.nextBoolean() ? null : anyBytes(random, 0, 2),
-                        random.nextBoolean(),
-                        random.nextBoolean(),
-                        random.nextBoolean(),
-                        1 + random.nextInt(PeerRequest.QueryPage.MAX_ENTRIES));
+                random.nextBoolean()
+                        ? new PeerRequest.QuerySpans(
+                                anyKey(random),
+                                random.nextInt(100),
+                                anyBytes(random, 0, 2),
+                                random.nextBoolean() ? null : anyBytes(random, 0, 2),
+                                random.nextBoolean(),
+                                random.nextBoolean(),
+                                random.nextBoolean(),
+                                random.nextBoolean(),
+                                random.nextLong(),
+                                random.nextInt(600_000))
+                        : new PeerRequest.QueryPage(
+                                anyKey(random),
+                                random.nextInt(100),
+                                anyBytes(random, 0, 2),
+                                random.nextBoolean() ? null : anyBytes(random, 0, 2),
+                                random.nextBoolean(),
+                                random.nextBoolean(),
+                                random.nextBoolean(),
+                                1 + random.nextInt(PeerRequest.QueryPage.MAX_ENTRIES));
             default -> anyPing(random);
         };
     }
@@ -407,8 +423,16 @@ class PeerCodecLawTest {
                         random.nextBoolean() ? PeerReply.Pong.NO_DELAY : 1000L * random.nextInt(1_000_000),
                         new ClockReading(random.nextLong(), random.nextLong(), random.nextBoolean()));
             case 4 ->
-                new PeerReply.GroupListed(
-                        List.of(new KeyedObject(anyKey(random), anyObject(random))), anyBytes(random, 0, 2));
+                random.nextBoolean()
+                        ? new PeerReply.GroupSummarized(
+                                List.of(new PeerReply.RangeSummary(
+                                        random.nextBoolean() ? null : anyBytes(random, 0, 2),
+                                        random.nextLong(),
+                                        random.nextInt(9))),
+                                random.nextInt(2),
+                                random.nextBoolean())
+                        : new PeerReply.GroupListed(
+                                List.of(new KeyedObject(anyKey(random), anyObject(random))), anyBytes(random, 0, 2));
             default -> PeerReply.Pong.INSTANCE;
         };
     }
@@ -446,7 +470,10 @@ class PeerCodecLawTest {
     }
 
     static PeerReply anyReply(Random random) {
-        return switch (random.nextInt(26)) {
+        return switch (random.nextInt(27)) {
+            case 26 ->
+                new PeerReply.LocksCounted(new LockCensus.MemberLocks(
+                        random.nextLong(), new TreeMap<>(Map.of(1 + random.nextInt(9), random.nextLong()))));
             case 24 -> PeerReply.Offered.values()[random.nextInt(PeerReply.Offered.values().length)];
             case 25 ->
                 new PeerReply.CallFound(

@@ -25,7 +25,7 @@ class StreamPolicyTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final KeyHash HASH = KeyHash.firstOf(0, 1);
     private static final PeerRequest FEED_POLL =
-            new PeerRequest.ChangePage(1, 1, Bytes.utf8(""), HASH, HASH, PeerRequest.ChangePage.AT_END, 0, 1);
+            new PeerRequest.ChangePage(1, 1, Bytes.utf8(""), HASH, HASH, PeerRequest.ChangePage.AT_END, 0, 1, false);
 
     private final ManualTime time = new ManualTime();
     private final StreamPolicy policy = new StreamPolicy(time);
