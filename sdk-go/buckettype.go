@@ -54,6 +54,7 @@ var (
 	updateDemand = demand{"an update", []string{typeLinearizable, typeSiblings},
 		map[string]string{typeLatest: "Put", typeCounter: "Increment", typeSet: "Add and Remove"}}
 	membersDemand = demand{"listing members", []string{typeSet}, nil}
+	txDemand      = demand{"a transaction", []string{typeLinearizable}, nil}
 	leaseDemand   = demand{"a lease", []string{typeLinearizable}, nil}
 )
 

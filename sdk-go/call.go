@@ -148,7 +148,8 @@ func (c *call) prepare(ctx context.Context) *Error {
 	}
 	// A client whose calls are all refused here would never hear of an upgrade, so it asks again.
 	// The level is 0 until the first ring.
-	if known := c.client.ring.Load(); known.level < oldestLevel || c.queriesNewBucket(known) {
+	needed := levelFor(c.request)
+	if known := c.client.ring.Load(); known.level < needed || c.queriesNewBucket(known) {
 		if err, failed := errors.AsType[*Error](c.client.fetchRing(ctx, known, nil)); failed {
 			return err
 		}
@@ -156,6 +157,9 @@ func (c *call) prepare(ctx context.Context) *Error {
 	if level := c.client.ring.Load().level; level < oldestLevel {
 		return newError(ReasonNotBuilt, "the cluster has level %d, and this SDK needs level %d; nothing was sent. "+
 			"Install Quorate %s on all nodes, and run 'kvctl cluster upgrade'", level, oldestLevel, oldestRelease)
+	} else if level < needed {
+		return newError(ReasonNotBuilt, "the cluster has level %d, and IfValue, AtLeast, AtMost, KeepTTL and WhileHeld need level %d; "+
+			"nothing was sent. Install a release after %s on all nodes, and run 'kvctl cluster upgrade'", level, needed, oldestRelease)
 	}
 	return nil
 }
@@ -333,6 +337,9 @@ func (c *call) finalError(ctx context.Context, last *Error) *Error {
 		final = *end
 	}
 	final.Key = c.key
+	if isTransaction(c.request) {
+		final.nameActions(c.request)
+	}
 	final.OutcomeUnknown = c.unsettled != nil
 	final.cause = ctx.Err()
 	if final.cause == nil && time.Until(c.deadline) <= 0 {

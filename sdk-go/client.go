@@ -73,6 +73,10 @@ type Client struct {
 		QueueFull atomic.Int64
 		// ContextsForgotten counts the contexts of earlier writes that made room for newer ones.
 		ContextsForgotten atomic.Int64
+		// TransactRepeats counts how often the function of [Client.Transact] has run again after a conflict.
+		TransactRepeats atomic.Int64
+		// TransactTimeouts counts the calls of [Client.Transact] to which conflicts have left no time for another run.
+		TransactTimeouts atomic.Int64
 	}
 
 	config         Config

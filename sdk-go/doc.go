@@ -15,7 +15,7 @@
 // A bucket from "kvctl bucket create --type" has no conflicts to resolve. The type latest keeps the last
 // write. A counter serves [Bucket.Increment], and a set serves [Bucket.Add], [Bucket.Remove] and
 // [Bucket.Members]. A linearizable bucket makes conditions, increments and [Bucket.Update] atomic, and
-// serves [Bucket.Lease].
+// serves [Bucket.Lease] and [Client.Transact].
 //
 // # Deadlines and errors
 //

@@ -21,8 +21,14 @@ type Error struct {
 	Message string
 	// Details holds the names and numbers that the node has reported.
 	Details map[string]string
-	// Key is the key of the call, if it has one.
+	// Key is the key of the call, if it has one. For a transaction, it is that of the action which has caused the
+	// failure, and empty if none has.
 	Key string
+	// Failed lists the actions of a transaction whose conditions did not hold, by their indexes.
+	Failed []FailedAction
+	// RequestID is that of a failed commit. After an unknown outcome, repeat the transaction with it; see
+	// [Transaction.WithRequestID].
+	RequestID string
 	// Retryable is true if the same call may succeed later.
 	Retryable bool
 	// OutcomeUnknown is true if the write may have been applied, or may still be applied later.
@@ -32,9 +38,12 @@ type Error struct {
 	cause      error
 }
 
-// Error returns the key, the message and the reason in one line.
+// Error returns the key, if there is one, the message and the reason in one line.
 func (e *Error) Error() string {
 	text := fmt.Sprintf("quorate: key %q: %s (%s)", e.Key, e.Message, e.Reason)
+	if e.Key == "" {
+		text = fmt.Sprintf("quorate: %s (%s)", e.Message, e.Reason)
+	}
 	if e.OutcomeUnknown {
 		text += "; the write may have been applied"
 	}

@@ -122,6 +122,40 @@ func ExampleBucket_Add() {
 	fmt.Println(items)
 }
 
+func ExampleTransactWithResult() {
+	stock, orders := quorate.NewBucket(client, "names", quorate.Integer()), client.Bucket("names")
+	if err := stock.Put(ctx, "gopher-pens", 5); err != nil {
+		log.Fatal(err)
+	}
+	placed, err := quorate.TransactWithResult(ctx, client, func(tx *quorate.Tx) (bool, error) {
+		order := orders.Item("gopher-order-17")
+		if _, found, err := order.Get(tx); err != nil || found {
+			return false, err
+		}
+		tx.Apply(order.Put("2 pens"), stock.Item("gopher-pens").Increment(-2).AtLeast(0))
+		return true, nil
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(placed)
+}
+
+func ExampleClient_Transaction() {
+	stock, orders := quorate.NewBucket(client, "names", quorate.Integer()), client.Bucket("names")
+	_, err := client.Transaction(
+		orders.Item("gopher-order-17").IfValue("2 pens").Put("9 pens"),
+		stock.Item("gopher-pens").Increment(-7).AtLeast(0),
+	).Commit(ctx)
+	if failure, ok := errors.AsType[*quorate.Error](err); ok && failure.Reason == quorate.ReasonPreconditionFailed {
+		for _, failed := range failure.Failed {
+			fmt.Println(failed.Key, failed.Condition) // gopher-pens at_least
+		}
+	} else if err != nil {
+		log.Fatal(err)
+	}
+}
+
 func ExampleBucket_Lease() {
 	lease, err := client.Bucket("names").Lease(ctx, "gopher-nightly", 30*time.Second)
 	if err != nil {

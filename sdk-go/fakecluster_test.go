@@ -37,6 +37,8 @@ type fakeCluster struct {
 	t      *testing.T
 	client *Client
 	nodes  []*member
+	// level is that of the topology, unless it is 0.
+	level atomic.Uint32
 
 	mu sync.Mutex
 	// balanced leaves a load balancer as the only address that answers. It takes the nodes in turn.
@@ -78,8 +80,9 @@ type behaviour struct {
 	backlog bool
 	// bytesPerMilli, unless it is 0, is the speed of its later connections in each direction.
 	bytesPerMilli int
-	// Every get finds value, unless that is nil.
-	value []byte
+	// Every get finds value, unless that is nil, and then the siblings.
+	value    []byte
+	siblings []*kvpb.Sibling
 	// Its messages tell timeMillis and leadMillis.
 	timeMillis, leadMillis int64
 	// refuses gives the reason for which a request fails, or an empty string.
@@ -289,7 +292,7 @@ func (f *fakeCluster) forget(resets bool) []*link {
 }
 
 func (f *fakeCluster) topology() *kvpb.Topology {
-	topology := &kvpb.Topology{ClusterId: fakeClusterID, Epoch: 1, Level: oldestLevel, HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
+	topology := &kvpb.Topology{ClusterId: fakeClusterID, Epoch: 1, Level: cmp.Or(f.level.Load(), oldestLevel), HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
 	for _, m := range f.nodes {
 		topology.Nodes = append(topology.Nodes, &kvpb.Topology_Node{ClientAddress: m.address()})
 	}
@@ -469,7 +472,7 @@ func (m *member) perform(b behaviour, operation *kvpb.PipelineRequest_Operation)
 	switch op := operation.GetOp().(type) {
 	case *kvpb.PipelineRequest_Operation_Get:
 		request = op.Get
-		response := &kvpb.GetResponse{Context: []byte("absent")}
+		response := &kvpb.GetResponse{Context: []byte("absent"), Siblings: b.siblings}
 		if b.value != nil {
 			response.Siblings = []*kvpb.Sibling{{Value: b.value}}
 		}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -146,6 +147,14 @@ func refusal(reason string) error {
 	// A reason such as "OVERLOADED@5000" says that the attempt has missed its window, and needs that time.
 	if name, needed, missed := strings.Cut(reason, "@"); missed {
 		info = &errdetails.ErrorInfo{Reason: name, Metadata: map[string]string{"needed_millis": needed}}
+	}
+	// A reason such as "REQUEST_INVALID?action=1" has details, written as in a URL.
+	if name, query, detailed := strings.Cut(reason, "?"); detailed {
+		info = &errdetails.ErrorInfo{Reason: name, Metadata: map[string]string{}}
+		details, _ := url.ParseQuery(query)
+		for detail := range details {
+			info.Metadata[detail] = details.Get(detail)
+		}
 	}
 	if reason == unappliedRepetition {
 		info = &errdetails.ErrorInfo{Reason: ReasonOutcomeUnknown, Metadata: map[string]string{"only_earlier_attempts": "true"}}

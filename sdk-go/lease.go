@@ -14,6 +14,8 @@ const (
 	// maxLeaseTimer is the longest time without a look at the clocks, since timers stand still while the
 	// machine is suspended.
 	maxLeaseTimer = time.Second
+
+	keyLost = "its key was deleted or has another holder"
 )
 
 // With [errors.Is], these tell two errors apart that both have [ReasonPreconditionFailed].
@@ -114,7 +116,7 @@ func (l *Lease) Renew(ctx context.Context) error {
 	case own:
 		l.renewedAt, l.renewalFailure = sentAt, nil
 	default:
-		l.lose("its key was deleted or has another holder")
+		l.lose(keyLost)
 	}
 	return l.ending
 }
@@ -197,6 +199,15 @@ func (l *Lease) checkLocked() error {
 		}()
 	}
 	return l.ending
+}
+
+// loseKey ends the lease after a transaction has found that its key no longer holds its value.
+func (l *Lease) loseKey() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.checkLocked() == nil {
+		l.lose(keyLost)
+	}
 }
 
 // lose ends the lease. The caller holds the lock.

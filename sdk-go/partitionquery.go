@@ -93,17 +93,13 @@ func (p Partition[T]) Page(ctx context.Context, options PartitionOptions, cursor
 	return PartitionPage[T]{Entries: entries}, nil
 }
 
-// Count counts the keys that Query finds for the same options. That takes a request for each thousand.
+// Count has the nodes count the keys that Query finds for the same options. It is not a snapshot.
 func (p Partition[T]) Count(ctx context.Context, options PartitionOptions) (int, error) {
-	options.KeysOnly = true
-	count := 0
-	for _, err := range p.Query(ctx, options) {
-		if err != nil {
-			return 0, err
-		}
-		count++
+	keys, whole, err := p.wholeKeys(ctx, options)
+	if err != nil {
+		return 0, err
 	}
-	return count, nil
+	return p.bucket.count(ctx, keys.prefix+options.Prefix, whole)
 }
 
 // wholeKeys returns the options as the bucket's query takes them.

@@ -41,13 +41,7 @@ type QueryOptions struct {
 // To continue one, pass its last key in [QueryOptions.After].
 func (b Bucket[T]) Query(ctx context.Context, prefix string, options QueryOptions) iter.Seq2[Versioned[T], error] {
 	return func(yield func(Versioned[T], error) bool) {
-		if err := b.checkQuery(prefix, options); err != nil {
-			yield(Versioned[T]{}, err)
-			return
-		}
-		after := []byte(options.After)
-		for wanted := cmp.Or(options.Limit, math.MaxInt); wanted > 0; {
-			page, err := b.queryPage(ctx, prefix, options, after, wanted)
+		for page, err := range b.queryPages(ctx, prefix, options, false) {
 			if err != nil {
 				yield(Versioned[T]{}, err)
 				return
@@ -58,11 +52,47 @@ func (b Bucket[T]) Query(ctx context.Context, prefix string, options QueryOption
 					return
 				}
 			}
+		}
+	}
+}
+
+// count has the nodes count the keys. Those of version 1.4.0 list them all the same.
+func (b Bucket[T]) count(ctx context.Context, prefix string, options QueryOptions) (int, error) {
+	options.KeysOnly = true
+	count, limit := 0, cmp.Or(options.Limit, math.MaxInt)
+	// A node that counts ignores the limit, so a limit of one page is reached sooner by listing.
+	for page, err := range b.queryPages(ctx, prefix, options, limit > maxPageSize) {
+		if err != nil {
+			return 0, err
+		}
+		count += keysOfPage(page)
+	}
+	return min(count, limit), nil
+}
+
+func keysOfPage(page *kvpb.QueryResponse) int {
+	return int(page.GetCount()) + len(page.GetEntries())
+}
+
+func (b Bucket[T]) queryPages(
+	ctx context.Context, prefix string, options QueryOptions, countOnly bool,
+) iter.Seq2[*kvpb.QueryResponse, error] {
+	return func(yield func(*kvpb.QueryResponse, error) bool) {
+		if err := b.checkQuery(prefix, options); err != nil {
+			yield(nil, err)
+			return
+		}
+		after := []byte(options.After)
+		for wanted := cmp.Or(options.Limit, math.MaxInt); wanted > 0; {
+			page, err := b.queryPage(ctx, prefix, options, after, wanted, countOnly)
+			if !yield(page, err) || err != nil {
+				return
+			}
 			// A page that covers only deleted keys is empty, and is not the end.
 			if after = page.GetResumeAfter(); len(after) == 0 {
 				return
 			}
-			wanted -= len(page.GetEntries())
+			wanted -= keysOfPage(page)
 		}
 	}
 }
@@ -80,18 +110,19 @@ func (b Bucket[T]) checkQuery(prefix string, options QueryOptions) error {
 }
 
 func (b Bucket[T]) queryPage(
-	ctx context.Context, prefix string, options QueryOptions, after []byte, wanted int,
+	ctx context.Context, prefix string, options QueryOptions, after []byte, wanted int, countOnly bool,
 ) (*kvpb.QueryResponse, error) {
 	fetch := b.newCall(prefix, &kvpb.QueryRequest{
-		Bucket:   b.name,
-		Prefix:   []byte(prefix),
-		Start:    []byte(options.Start),
-		End:      []byte(options.End),
-		After:    after,
-		Reverse:  options.Reverse,
-		Limit:    uint32(min(wanted, cmp.Or(options.PageSize, maxPageSize), maxPageSize)),
-		KeysOnly: options.KeysOnly,
-		Options:  b.With(Options{Mode: Strict}).readOptions(),
+		Bucket:    b.name,
+		Prefix:    []byte(prefix),
+		Start:     []byte(options.Start),
+		End:       []byte(options.End),
+		After:     after,
+		Reverse:   options.Reverse,
+		Limit:     uint32(min(wanted, cmp.Or(options.PageSize, maxPageSize), maxPageSize)),
+		KeysOnly:  options.KeysOnly,
+		CountOnly: countOnly,
+		Options:   b.With(Options{Mode: Strict}).readOptions(),
 	}, retryTerms{})
 	return run[*kvpb.QueryResponse](ctx, &fetch)
 }

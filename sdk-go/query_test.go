@@ -59,6 +59,30 @@ func TestAQueryFetchesPagesAsNeededAndOnlyWhatItsLimitLeaves(t *testing.T) {
 	expectRequests(t, requests, " 2", "a/2 1", "a/5 1")
 }
 
+func TestACountAddsUpWhatNodesCountAndWhatTheyListUpToItsLimit(t *testing.T) {
+	requests := make(chan string, 100)
+	pages := map[string]*kvpb.QueryResponse{
+		"":    {Entries: []*kvpb.ScanResponse_Entry{{Key: []byte("a/1")}, {Key: []byte("a/2")}}, ResumeAfter: []byte("a/2")},
+		"a/2": {Count: 5000, ResumeAfter: []byte("a/5")},
+		"a/5": {Count: 7},
+	}
+	node := fakeNode{describe: withSeparator, query: func(request *kvpb.QueryRequest) (*kvpb.QueryResponse, error) {
+		requests <- fmt.Sprint(request.GetCountOnly(), request.GetKeysOnly())
+		return pages[string(request.GetAfter())], nil
+	}}
+	room := node.start(t, Config{}).Partition("a")
+	expectCount := func(limit, want int, sent ...string) {
+		t.Helper()
+		count, err := room.Count(t.Context(), PartitionOptions{Limit: limit})
+		noError(t, err)
+		expectEqual(t, count, want)
+		expectRequests(t, requests, sent...)
+	}
+	expectCount(0, 5009, "true true", "true true", "true true")
+	expectCount(1001, 1001, "true true", "true true")
+	expectCount(2, 2, "false true")
+}
+
 func TestALoopBeginsAQueryAnewAfterItsEndAndAfterAnError(t *testing.T) {
 	requests := make(chan string, 100)
 	bucket := queryNode(requests).start(t, Config{})

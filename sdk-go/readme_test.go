@@ -33,7 +33,7 @@ func TestTheExamplesRunOnACluster(t *testing.T) {
 	}
 	for _, example := range []func(){
 		ExampleBucket, ExampleError, ExampleBucket_Update, ExampleMap, ExampleBucket_With,
-		ExampleBucket_Increment, ExampleBucket_Add, ExampleBucket_Lease, ExampleBucket_AwaitLease,
+		ExampleBucket_Increment, ExampleBucket_Add, ExampleTransactWithResult, ExampleClient_Transaction, ExampleBucket_Lease, ExampleBucket_AwaitLease,
 		ExampleBucket_Read, ExampleBucket_GetMany, ExamplePartition, ExampleBucket_Query, ExampleBucket_Scan, ExampleScanner, ExampleListener,
 	} {
 		example()
@@ -44,7 +44,7 @@ func TestTheExamplesRunOnACluster(t *testing.T) {
 	}
 	err = errors.Join(
 		profiles.DeleteMany(ctx, "gophers/ken", "gopher-settings/ada", "gopher-sessions/7f3a", "gopher-record"),
-		client.Bucket("names").Delete(ctx, "gopher-balance"),
+		client.Bucket("names").DeleteMany(ctx, "gopher-balance", "gopher-pens", "gopher-order-17"),
 		client.Bucket("views").Delete(ctx, "gopher-home"),
 		client.Bucket("carts").Delete(ctx, "gopher-ada"),
 	)

@@ -15,6 +15,22 @@ const oldestLevel = 11
 // oldestRelease raises a cluster of any lower level to that one.
 const oldestRelease = "1.4.0"
 
+// valueConditionsLevel is the cluster level from which nodes know if_value, at_least, at_most and keep_ttl in a
+// transaction. A node of a lower one may ignore them, and write.
+const valueConditionsLevel = 12
+
+// levelFor returns the lowest cluster level at which the request may be sent.
+func levelFor(request proto.Message) uint32 {
+	commit, _ := request.(*kvpb.TransactWriteRequest)
+	for _, action := range commit.GetActions() {
+		_, ifValue := action.GetCondition().(*kvpb.TransactWriteRequest_Action_IfValue)
+		if ifValue || action.AtLeast != nil || action.AtMost != nil || action.GetKeepTtl() {
+			return valueConditionsLevel
+		}
+	}
+	return oldestLevel
+}
+
 // writeRequest is the request of a put, a delete, an increment or a change of a set.
 type writeRequest interface {
 	proto.Message

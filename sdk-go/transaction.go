@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -24,7 +26,7 @@ const (
 	actionHeaderBytes = 5
 )
 
-// Transaction holds up to 128 actions, each on another key of a linearizable bucket. It is an immutable value.
+// Transaction holds up to 1,024 actions, each on another key of a linearizable bucket. It is an immutable value.
 type Transaction struct {
 	client  *Client
 	actions []Action
@@ -59,30 +61,15 @@ func (t Transaction) WithRequestID(id string) Transaction {
 	return t
 }
 
-// Commit applies all actions at one moment, or none, and returns their results in order. If a condition fails,
-// the error has [ReasonPreconditionFailed], and the action's index in Details["action"].
+// Commit applies all actions at one moment, or none, and returns their results in order. If conditions fail,
+// the error has [ReasonPreconditionFailed], and lists their actions in [Error.Failed]. A transaction without
+// actions succeeds, and sends nothing.
 func (t Transaction) Commit(ctx context.Context) ([]ActionResult, error) {
-	request := &kvpb.TransactWriteRequest{RequestId: []byte(*cmp.Or(t.requestID, new(rand.Text())))}
-	if len(request.GetRequestId()) == 0 {
-		return nil, invalidRequest("", "the request id is empty; nothing was sent; give one that no other transaction has, or none")
+	id := *cmp.Or(t.requestID, new(rand.Text()))
+	response, err := t.send(ctx, id)
+	if failure, failed := errors.AsType[*Error](err); failed {
+		return nil, t.explain(*failure, id)
 	}
-	size := 0
-	for index, action := range t.actions {
-		key, err := action.place.locate(ctx, index)
-		if err != nil {
-			return nil, err
-		}
-		wire, mistake := action.wire()
-		if mistake != nil {
-			return nil, inAction(index, key, mistake)
-		}
-		wire.Key = []byte(key)
-		if size, err = addSize(size, wire, index, key); err != nil {
-			return nil, err
-		}
-		request.Actions = append(request.Actions, wire)
-	}
-	response, err := transact[*kvpb.TransactWriteResponse](ctx, t.client, request, request.GetActions())
 	var results []ActionResult
 	for _, result := range response.GetResults() {
 		results = append(results, ActionResult{result.GetExisted(), result.GetVersion(), result.GetNumber()})
@@ -90,8 +77,46 @@ func (t Transaction) Commit(ctx context.Context) ([]ActionResult, error) {
 	return results, err
 }
 
-// TransactGet reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much
-// as a write.
+func (t Transaction) send(ctx context.Context, id string) (*kvpb.TransactWriteResponse, error) {
+	if id == "" {
+		return nil, invalidRequest("", "the request id is empty; nothing was sent; give one that no other transaction has, or none")
+	}
+	request := &kvpb.TransactWriteRequest{RequestId: []byte(id)}
+	size := 0
+	for index, action := range t.actions {
+		key, err := action.place.locate(ctx, index)
+		if err != nil {
+			return nil, err
+		}
+		if mistake := action.mistake(); mistake != nil {
+			return nil, inAction(index, key, mistake)
+		}
+		wire := action.wire(key)
+		if size, err = addSize(size, wire, index, key); err != nil {
+			return nil, err
+		}
+		request.Actions = append(request.Actions, wire)
+	}
+	return runTransaction[*kvpb.TransactWriteResponse](ctx, t.client, request)
+}
+
+// explain adds the request id to the failure of a commit, and tells a lost lease from other failed conditions.
+func (t Transaction) explain(failure Error, id string) *Error {
+	failure.RequestID = id
+	for _, failed := range failure.Failed {
+		if lease := t.actions[failed.Index].lease; lease != nil {
+			lease.loseKey()
+			failure.Details = maps.Clone(failure.Details)
+			failure.Details["lease"] = "lost"
+			failure.Message = fmt.Sprintf("%v is no longer held; stop the work that it protects, and take a new lease. %s",
+				lease.claim, failure.Message)
+		}
+	}
+	return &failure
+}
+
+// TransactGet reads up to 1,024 keys of linearizable buckets as of one moment. It locks them only if it meets
+// a writer.
 //
 //	var ann, bob quorate.Versioned[int64]
 //	err := client.TransactGet(ctx, accounts.Item("ann").Into(&ann), accounts.Item("bob").Into(&bob))
@@ -109,36 +134,39 @@ func (c *Client) TransactGet(ctx context.Context, reads ...ItemRead) error {
 		}
 		request.Items = append(request.Items, wire)
 	}
-	response, err := transact[*kvpb.TransactGetResponse](ctx, c, request, request.GetItems())
+	response, err := runTransaction[*kvpb.TransactGetResponse](ctx, c, request)
 	for index, each := range response.GetResponses() {
 		reads[index].receive(string(request.GetItems()[index].GetKey()), each)
 	}
 	return err
 }
 
-// transactionPart is an action or an item of a request.
-type transactionPart interface {
-	GetBucket() string
-	GetKey() []byte
-}
-
-// transact makes the call. Any node coordinates it, and an owner of its first key saves some messages.
-func transact[R proto.Message, P transactionPart](ctx context.Context, c *Client, request proto.Message, parts []P) (R, error) {
-	if len(parts) == 0 {
+// runTransaction makes the call, unless it has no keys. Any node coordinates it, and an owner of its first key
+// saves some messages.
+func runTransaction[R proto.Message](ctx context.Context, c *Client, request proto.Message) (R, error) {
+	if keyCount(request) == 0 {
 		var none R
-		return none, invalidRequest("", "a transaction has 1 to 128 keys, not 0; nothing was sent")
+		return none, nil
 	}
-	return run[R](ctx, &call{client: c, bucket: parts[0].GetBucket(), key: string(parts[0].GetKey()), request: request})
+	first := partAt(request, 0)
+	return run[R](ctx, &call{client: c, bucket: first.GetBucket(), key: string(first.GetKey()), request: request})
 }
 
 func (p place) locate(ctx context.Context, index int) (string, error) {
-	switch {
-	case p.key == nil:
-		return "", inAction(index, "", newError(ReasonRequestInvalid, "it is a zero value; make it with the method Item of a bucket"))
-	case !utf8.ValidString(p.bucket):
-		return "", inAction(index, "", newError(ReasonRequestInvalid, "the bucket name %q is not UTF-8", p.bucket))
+	if mistake := p.mistake(); mistake != nil {
+		return "", inAction(index, "", mistake)
 	}
 	return p.key(ctx)
+}
+
+func (p place) mistake() *Error {
+	switch {
+	case p.key == nil:
+		return newError(ReasonRequestInvalid, "it is a zero value; make it with the method Item of a bucket, or from a lease that was taken")
+	case !utf8.ValidString(p.bucket):
+		return newError(ReasonRequestInvalid, "the bucket name %q is not UTF-8", p.bucket)
+	}
+	return nil
 }
 
 // addSize returns the size of the request up to this action.
@@ -151,9 +179,16 @@ func addSize(size int, action proto.Message, index int, key string) (int, error)
 }
 
 func inAction(index int, key string, mistake *Error) error {
+	err := unsent(key, mistake)
+	err.Message = fmt.Sprintf("Action %d: %s", index, err.Message)
+	err.Details = map[string]string{"action": strconv.Itoa(index)}
+	return err
+}
+
+// unsent returns a copy of the mistake of an action, which may be part of several transactions.
+func unsent(key string, mistake *Error) *Error {
 	err := *mistake
-	err.Message = fmt.Sprintf("Action %d: %s; nothing was sent", index, mistake.Message)
-	err.Key, err.Details = key, map[string]string{"action": strconv.Itoa(index)}
+	err.Key, err.Message = key, mistake.Message+"; nothing was sent"
 	return &err
 }
 

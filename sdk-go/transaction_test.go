@@ -17,11 +17,16 @@ func TestAMistakeInAnActionNamesItsIndex(t *testing.T) {
 	defer client.Close()
 	users := client.Bucket("users")
 	for name, action := range map[string]Action{
-		"two conditions":          users.Item("17").Delete().IfAbsent().IfVersion(7),
-		"a condition of a put":    users.With(Options{Context: []byte("seen")}).Item("17").Put("Ann"),
-		"a TTL without a unit":    users.Item("17").Put("Ann").TTL(60),
-		"a value that is no text": users.Item("17").Put("\xff"),
-		"a zero value":            {},
+		"two conditions":                    users.Item("17").Delete().IfAbsent().IfVersion(7),
+		"a condition of a put":              users.With(Options{Context: []byte("seen")}).Item("17").Put("Ann"),
+		"a TTL without a unit":              users.Item("17").Put("Ann").TTL(60),
+		"a value that is no text":           users.Item("17").Put("\xff"),
+		"a bound of a put":                  users.Item("17").Put("1").AtMost(5),
+		"KeepTTL of a delete":               users.Item("17").Delete().KeepTTL(true),
+		"a value and a version":             users.Item("17").IfValue("Ann").Delete().IfVersion(7),
+		"an expected value that is no text": users.Item("17").IfValue("\xff").Put("Ann"),
+		"no lease":                          WhileHeld(nil),
+		"a zero value":                      {},
 	} {
 		_, err := client.Transaction(users.Item("16").Delete(), action).Commit(t.Context())
 		if failure, ok := errors.AsType[*Error](err); !ok || failure.Details["action"] != "1" || failure.OutcomeUnknown {
@@ -232,5 +237,57 @@ func TestACancelledTransactionHasAnUnknownOutcomeAtOnce(t *testing.T) {
 		_, err := f.client.Transaction(f.client.Bucket(typeLinearizable).Item("17").Delete()).Commit(ctx)
 		expectEqual(t, time.Since(began), 100*ms)
 		expectEqual(t, errors.Is(err, context.Canceled) && outcomeUnknown(err), true)
+	})
+}
+
+func TestNoConditionOnAValueIsSentBelowItsLevel(t *testing.T) {
+	inShop(t, func(t *testing.T, f *fakeCluster, b Bucket[string]) {
+		for sent, action := range map[string]Action{
+			"k +1 >=0":     b.Item("k").Increment(1).AtLeast(0),
+			"k +1 <=0":     b.Item("k").Increment(1).AtMost(0),
+			"k delete is=": b.Item("k").IfValue("").Delete(),
+			"k put=v keep": b.With(Options{KeepTTL: true}).Item("k").Put("v"),
+		} {
+			f.lowerLevel()
+			_, err := f.client.Transaction(action).Commit(t.Context())
+			expectRefusal(t, err, ReasonNotBuilt)
+			f.expectSent()
+			f.level.Store(valueConditionsLevel)
+			_, err = f.client.Transaction(action).Commit(t.Context())
+			noError(t, err)
+			f.expectSent(sent)
+		}
+	})
+}
+
+func TestTheErrorOfACommitNamesItsActionsAndItsRequestID(t *testing.T) {
+	inShop(t, func(t *testing.T, f *fakeCluster, b Bucket[string]) {
+		failed := func(index int, condition string) FailedAction {
+			return FailedAction{index, typeLinearizable, strconv.Itoa(17 + index), condition}
+		}
+		for reason, want := range map[string]Error{
+			ReasonPreconditionFailed + "?action=1&failed=if_version:1,3+at_least:2": {
+				Key: "18", Failed: []FailedAction{failed(1, ConditionIfVersion), failed(2, ConditionAtLeast), failed(3, ConditionIfVersion)},
+			},
+			ReasonPreconditionFailed + "?action=2&condition=if_absent": {Key: "19", Failed: []FailedAction{failed(2, ConditionIfAbsent)}},
+			ReasonRequestInvalid + "?action=3":                         {Key: "20"},
+			ReasonRequestInvalid + "?action=4":                         {},
+			ReasonStorageFull:                                          {},
+		} {
+			f.refuseCommits(reason)
+			failure := failureOf(t, f.deleteAtomically(4))
+			expectEqual(t, failure.Key, want.Key)
+			expectEqual(t, failure.Failed, want.Failed)
+			expectEqual(t, strings.Contains(failure.Error(), "key"), want.Key != "")
+			expectEqual(t, failure.RequestID, string(f.received()[0].request.(*kvpb.TransactWriteRequest).GetRequestId()))
+		}
+	})
+}
+
+func TestAnEmptyTransactionAndAnEmptyReadSendNothing(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		noError(t, f.deleteAtomically(0))
+		noError(t, f.client.TransactGet(t.Context()))
+		f.expectSent()
 	})
 }

@@ -1,11 +1,12 @@
 """Does what the conformance suite asks for; integration-tests/sdk-conformance/README.md has the protocol. --blocking avoids asyncio."""
 
 import asyncio
+import dataclasses
 import json
 import math
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import quorate
@@ -14,12 +15,18 @@ BLOCKING = "--blocking" in sys.argv
 HEX = quorate.Codec[str](lambda text: quorate.BYTES.encode(bytes.fromhex(text)), lambda stored: quorate.BYTES.decode(stored).hex())
 CODECS: dict[str, Any] = {"json": quorate.json_codec(), "latest": quorate.json_codec(quorate.latest), "hex": HEX}
 CODECS |= {"text": quorate.TEXT, "integer": quorate.INTEGER, "set": quorate.SET, "map": quorate.MAP, "counter": quorate.COUNTER}
+ACTION_OPTIONS = {"ifPresent": "if_present", "ifValue": "if_value"}
+ACTION_NUMBERS = {"ifVersion": "if_version", "atLeast": "at_least", "atMost": "at_most"}
 clients: dict[str, Any] = {}
 heard: dict[str, list[quorate.CallEvent]] = {}
 leases: dict[tuple[str, str], Any] = {}
 losses: dict[tuple[str, str], list[quorate.LeaseLostError]] = {}
 watches: dict[str, Any] = {}
 loops: dict[str, Any] = {}
+
+
+class ScriptError(Exception):
+    """The function of a transaction raises this."""
 
 
 def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
@@ -167,24 +174,72 @@ async def on_partition(partition: Any, step: dict[str, Any]) -> dict[str, Any]:
     return {}
 
 
-async def transact(client: Any, step: dict[str, Any]) -> dict[str, Any]:
-    def place(part: dict[str, Any]) -> tuple[Any, Any]:
-        bucket = client.bucket(part.get("bucket", step["bucket"]), CODECS[step["codec"]])
-        return (bucket.partition(part["partition"]), part["sortKey"]) if "partition" in part else (bucket, part["key"])
+def place_of(step: dict[str, Any], action: dict[str, Any]) -> tuple[Any, Any]:
+    bucket = clients[step["client"]].bucket(action.get("bucket", step["bucket"]), CODECS[step["codec"]])
+    return (bucket.partition(action["partition"]), action["sortKey"]) if "partition" in action else (bucket, action["key"])
 
+
+def act(transaction: Any, step: dict[str, Any], action: dict[str, Any]) -> Any:
+    """Makes one call of a builder, or of the argument of a function."""
+    match action["op"]:
+        case "whileHeld":
+            return transaction.while_held(leases[step["client"], action["key"]])
+        case "disturb":
+            bucket, key = place_of(step, action)
+            return bucket.put(key, action["value"], **options_of(step))
+        case "raise":
+            raise ScriptError
+    options = options_of(action) | {own: action[name] for name, own in ACTION_OPTIONS.items() if name in action}
+    options |= {own: int(action[name]) for name, own in ACTION_NUMBERS.items() if name in action}
+    operands = [action["value"]] if "value" in action else [int(action["by"])] if "by" in action else []
+    return getattr(transaction, action["op"])(*place_of(step, action), *operands, **options)
+
+
+async def transact(client: Any, step: dict[str, Any]) -> dict[str, Any]:
     timeout = step["timeout"] / 1000
     if step["op"] == "transactGet":
-        seen = await call(client.transact_get, map(place, step["actions"]), timeout=timeout)
-        return {"values": [each.value for each in seen], "version": str(seen[0].version)}
-    transaction = client.transaction()
-    for action in step["actions"]:
-        options = options_of(action) | ({"if_present": True} if "ifPresent" in action else {})
-        options |= {"if_version": int(action["ifVersion"])} if "ifVersion" in action else {}
-        operands = [action["value"]] if "value" in action else [int(action["by"])] if "by" in action else []
-        getattr(transaction, action["op"])(*place(action), *operands, **options)
-    results = await call(transaction.commit, timeout=timeout, request_id=step.get("requestId"))
-    numbers = [str(each.number) for each in results if each.number is not None]
-    return {"existed": [each.existed for each in results], "numbers": numbers, "version": str(results[0].version)}
+        results = await call(client.transact_get, [place_of(step, action) for action in step["actions"]], timeout=timeout)
+        shown = {"values": [each.value for each in results]}
+    else:
+        transaction = client.transaction()
+        for action in step["actions"]:
+            act(transaction, step, action)
+        results = await call(transaction.commit, timeout=timeout, request_id=step.get("requestId"))
+        shown = {
+            "existed": [each.existed for each in results],
+            "numbers": [str(each.number) for each in results if each.number is not None],
+        }
+    return shown | ({"version": str(results[0].version)} if results else {})
+
+
+async def transact_function(client: Any, step: dict[str, Any]) -> dict[str, Any]:
+    runs = 0
+
+    def outcomes(tx: Any) -> Iterator[tuple[str, Any]]:
+        nonlocal runs
+        runs += 1
+        return ((action["op"], act(tx, step, action)) for action in step["actions"] if action.get("run", runs) == runs)
+
+    def blocking(tx: quorate.Tx) -> list[Any]:
+        return [outcome for op, outcome in outcomes(tx) if op == "get"]
+
+    async def awaiting(tx: quorate.AsyncTx) -> list[Any]:
+        awaited = [(op, await outcome) for op, outcome in outcomes(tx) if outcome]
+        return [outcome for op, outcome in awaited if op == "get"]
+
+    try:
+        result = {"values": await call(client.transact, blocking if BLOCKING else awaiting, timeout=step["timeout"] / 1000)}
+    except ScriptError:
+        result = {"raised": True}
+    except quorate.QuorateError as error:
+        result = failure_of(error)
+    return result | {"runs": runs}
+
+
+def failure_of(error: quorate.QuorateError) -> dict[str, Any]:
+    result = {"error": error.reason, "unknown": error.outcome_unknown, "retryable": error.retryable, "details": error.details}
+    failed = list(map(dataclasses.astuple, error.failed))
+    return result | {"message": str(error), "key": error.key, "failed": failed, "requestId": error.request_id}
 
 
 async def perform(step: dict[str, Any]) -> dict[str, Any]:
@@ -200,6 +255,8 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
             await call(client.close)
         case "transact" | "transactGet":
             return await transact(client, step)
+        case "transactFunction":
+            return await transact_function(client, step)
         case "rotateToken":
             client.rotate_token(step["token"])
         case "heard":
@@ -273,8 +330,7 @@ async def main() -> None:
         try:
             result = await perform(json.loads(line))
         except quorate.QuorateError as error:
-            result = {"error": error.reason, "unknown": error.outcome_unknown, "retryable": error.retryable, "details": error.details}
-            result["message"] = str(error)
+            result = failure_of(error)
         except ExceptionGroup as group:
             result = {"errors": {error.key: error.reason for error in group.exceptions if isinstance(error, quorate.QuorateError)}}
         print(json.dumps(result, default=sorted), flush=True)

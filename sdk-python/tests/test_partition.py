@@ -9,6 +9,7 @@ from fake_node import PATIENCE_SECONDS, FakeNode
 from test_query import page
 
 import quorate
+from quorate import _messages as pb
 from quorate._keys import key_text
 from quorate._partition_keys import PartitionKeys, encode_name, encode_sort_key, split_key
 
@@ -67,6 +68,12 @@ class PartitionTest(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "keep must be from 1", self.room.trim, -1)
         self.assertRaisesRegex(TypeError, "unknown option 'end'", self.room.clear, end=5)
         self.assertEqual(self.node.queries, [])
+
+    def test_a_count_adds_up_what_nodes_count_and_what_they_list(self) -> None:
+        self.node.pages = [pb.QueryResponse(count=5000, resume_after=b"a/5"), page(resume_after=b"a/6"), page(b"a/7", b"a/8")]
+        self.assertEqual(self.room.count(), 5002)
+        sent = [(request.after, request.count_only, request.keys_only) for request in self.node.queries]
+        self.assertEqual(sent, [(b"", True, True), (b"a/5", True, True), (b"a/6", True, True)])
 
     def test_an_unknown_option_is_answered_with_the_arguments_of_the_call(self) -> None:
         self.assertRaisesRegex(TypeError, "'after'; count takes prefix, start, end, consistency, r and timeout$", self.room.count, after=1)

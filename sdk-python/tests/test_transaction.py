@@ -24,10 +24,25 @@ class ArgumentsTest(unittest.TestCase):
             {"if_version": -1},
             {"if_absent": True, "if_version": 7},
             {"if_current": True},
+            {"if_value": None},
+            {"if_value": "", "if_present": True},
+            {"at_least": 0},
+            {"keep_ttl": "yes"},
         ]
         for condition in mistakes:
             with self.subTest(condition), self.assertRaises(TypeError):
                 self.client.transaction().put(self.users, "17", "Ann", **condition)
+
+    def test_no_bound_gets_lost(self) -> None:
+        mistakes: list[dict[str, Any]] = [{"at_least": None}, {"at_most": "5"}, {"at_least": 0.5}, {"at_most": True}, {"keep_ttl": True}]
+        for bounds in mistakes:
+            with self.subTest(bounds), self.assertRaises(TypeError):
+                self.client.transaction().increment(self.users, "17", **bounds)
+        self.assertRaisesRegex(ValueError, "64 bits", self.client.transaction().increment, self.users, "17", at_most=2**63)
+
+    def test_a_key_is_no_lease(self) -> None:
+        key: Any = "nightly"
+        self.assertRaisesRegex(TypeError, "bucket.lease", self.client.transaction().while_held, key)
 
     def test_a_name_is_no_bucket(self) -> None:
         name: Any = "users"

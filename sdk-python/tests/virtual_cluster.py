@@ -230,6 +230,8 @@ class VirtualTestCase(unittest.TestCase):
         self.runner = self.enterContext(asyncio.Runner(debug=False, loop_factory=lambda: asyncio.SelectorEventLoop(self.time)))
         self.nodes = self.a, self.b, self.c = [VirtualNode(name) for name in "abc"]
         self.replicas = 3
+        self.level = 11
+        self.topologies: list[pb.Topology] = []  # Each connection answers with one of these.
         self.balanced: list[VirtualNode] = []
         self.heard: list[quorate.CallEvent] = []
 
@@ -244,7 +246,9 @@ class VirtualTestCase(unittest.TestCase):
             node = self.balanced.pop(0)
         if node is None:
             raise ConnectionRefusedError
-        topology = pb.Topology(cluster_id="virtual", epoch=1, level=11, hash_seed=HASH_SEED, log2_slots=4, row_width=len(self.nodes))
+        topology = pb.Topology(cluster_id="virtual", epoch=1, level=self.level, hash_seed=HASH_SEED, log2_slots=4)
+        topology.row_width = len(self.nodes)
+        self.topologies.append(topology)
         topology.owners.extend(list(range(len(self.nodes))) * 16)
         for member in self.nodes:
             topology.nodes.add(client_address=member.name)

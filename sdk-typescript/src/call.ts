@@ -8,7 +8,9 @@ import {
   isUnlimited,
   isWrite,
   keyCount,
+  levelFor,
   numbered,
+  OLDEST_LEVEL,
   payloadBytes,
   type Request,
   type Response,
@@ -38,9 +40,7 @@ import { BYTES_PER_MILLI, Windows } from './windows.js';
 const MAX_REQUEST_BYTES = 2 << 20;
 /** A failed hedge that gets no budget asks again after this time, while the first attempt is open. */
 const BUDGET_POLL_MILLIS = 100;
-/** Nodes of a lower level may ignore the fields that they do not know. */
-const OLDEST_LEVEL = 11;
-/** This release raises a cluster of any lower level to that one. */
+/** This release raises a cluster of any lower level to the oldest one that the SDK accepts. */
 const OLDEST_RELEASE = '1.4.0';
 
 /** What a call needs from its client. */
@@ -172,7 +172,7 @@ export class Call<R extends Request> {
 
   /** The level is 0 until the first ring. */
   private lacksLevel(): boolean {
-    return this.host.ring.level < OLDEST_LEVEL && this.request.kind !== 'topology';
+    return this.host.ring.level < levelFor(this.request);
   }
 
   /** If the ring shows no separator, the bucket was probably created since. */
@@ -182,9 +182,18 @@ export class Call<R extends Request> {
 
   private checkLevel(): void {
     if (!this.lacksLevel()) return;
-    const problem = `the cluster has level ${this.host.ring.level}, and this SDK needs level ${OLDEST_LEVEL}`;
-    const advice = `Install Quorate ${OLDEST_RELEASE} on all nodes, and run 'kvctl cluster upgrade'`;
-    this.fail(new QuorateError('NOT_BUILT', `${problem}; nothing was sent. ${advice}`));
+    const { level } = this.host.ring;
+    const [need, release] =
+      level < OLDEST_LEVEL
+        ? [`this SDK needs level ${OLDEST_LEVEL}`, `Quorate ${OLDEST_RELEASE}`]
+        : [
+            `ifValue, atLeast, atMost, keepTtl and whileHeld need level ${levelFor(this.request)}`,
+            `a release after ${OLDEST_RELEASE}`,
+          ];
+    const advice = `Install ${release} on all nodes, and run 'kvctl cluster upgrade'`;
+    this.fail(
+      new QuorateError('NOT_BUILT', `the cluster has level ${level}, and ${need}; nothing was sent. ${advice}`),
+    );
   }
 
   /** Makes the next attempt. If there is none to make, the call fails as soon as no attempt is open. */
@@ -515,7 +524,7 @@ export class Call<R extends Request> {
     error.key = this.scope.key;
     error.outcomeUnknown = !this.refusal && this.uncertainFailure !== undefined;
     if (error.outcomeUnknown) error.message += '; the write may have been applied';
-    throw error;
+    throw this.scope.explain?.(error) ?? error;
   }
 }
 

@@ -3,7 +3,16 @@ import { type Codec, type Merged, text } from './codecs.js';
 import type { Counters } from './counters.js';
 import { Session } from './session.js';
 import { checkedSettings, type Settings } from './settings.js';
-import { type ItemPair, type ItemValues, transactGet, type TransactGetOptions, Transaction } from './transaction.js';
+import {
+  type ItemPair,
+  type ItemValues,
+  transact,
+  transactGet,
+  type TransactGetOptions,
+  Transaction,
+  type TransactOptions,
+} from './transaction.js';
+import type { Tx } from './tx.js';
 
 /**
  * The connection to a cluster. Make one for the whole program. It connects at its first call, learns all nodes from
@@ -45,6 +54,26 @@ export class Client {
   }
 
   /**
+   * Runs the function as one transaction on keys of linearizable buckets, and returns its result. Its changes take effect
+   * at one moment, and only if all keys that it has read are unchanged. If one has changed, the function runs again, so
+   * it must have no other effects. A run that is then repeated may have seen its keys at different moments.
+   *
+   * If the function throws, nothing is written, and the exception passes only if the reads were of one moment. If other
+   * writers leave no time for another run, the call rejects with OVERLOADED. Any other failure of the commit ends the
+   * call, also one with `outcomeUnknown`.
+   *
+   * @example
+   * await client.transact(async (tx) => {
+   *   if ((await tx.get(orders, id)) !== undefined) return;
+   *   tx.put(orders, id, cart);
+   *   tx.increment(stock, sku, -2, { atLeast: 0 });
+   * });
+   */
+  transact<R>(work: (tx: Tx) => R | PromiseLike<R>, options: TransactOptions = {}): Promise<R> {
+    return transact(this.session, work, options);
+  }
+
+  /**
    * Begins a list of actions on keys of linearizable buckets, which its `commit` applies all at one moment, or not at all.
    *
    * @example
@@ -55,7 +84,7 @@ export class Client {
   }
 
   /**
-   * Reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much as a write.
+   * Reads up to 1,024 keys of linearizable buckets as of one moment. It locks them only if it meets a writer.
    *
    * @param items Each is a bucket and a key, or a partition and a sort key.
    * @example

@@ -14,4 +14,8 @@ export interface Counters {
   queueFull: number;
   /** The contexts of earlier writes that were dropped to make room. */
   contextsForgotten: number;
+  /** How often the function of `transact` has run again after a conflict. */
+  transactRepeats: number;
+  /** The calls of `transact` to which conflicts have left no time for another run. */
+  transactTimeouts: number;
 }

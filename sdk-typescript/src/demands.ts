@@ -12,6 +12,7 @@ export interface Demand {
 export const UPDATE: Demand = { call: 'an update', types: ['linearizable', 'siblings'] };
 export const MEMBERS: Demand = { call: 'listing members', types: ['set'] };
 export const LEASE: Demand = { call: 'a lease', types: ['linearizable'] };
+export const TRANSACTION: Demand = { call: 'a transaction', types: ['linearizable'] };
 
 const INSTEAD_OF_UPDATE: Partial<Record<BucketType, string>> = {
   latest: 'put',

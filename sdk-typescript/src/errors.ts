@@ -1,5 +1,17 @@
 import { brand } from './brand.js';
+import type { Key } from './key.js';
 import { type Reason, RETRYABLE } from './reasons.js';
+
+/** An action of a transaction whose condition did not hold. */
+export interface FailedAction {
+  /** Counts the actions from 0. In `transact`, it counts the keys in the order of their first use. */
+  readonly index: number;
+  readonly bucket: string;
+  readonly key: string;
+  /** The exact key. In `key`, bytes that are not UTF-8 appear as U+FFFD. */
+  readonly keyBytes: Uint8Array;
+  readonly condition: 'if_absent' | 'if_version' | 'if_present' | 'if_value' | 'at_least' | 'at_most';
+}
 
 /**
  * The failure of a call, after the retries that the client could safely make.
@@ -20,8 +32,15 @@ export class QuorateError extends Error {
   outcomeUnknown = false;
   /** The exact key. The errors in a {@link ManyKeysError} have it, because `key` cannot tell binary keys apart. */
   declare keyBytes?: Uint8Array;
+  /** The actions of a transaction whose conditions did not hold, by their indexes. */
+  failed: readonly FailedAction[] = [];
+  /** That of a failed commit. After an unknown outcome, repeat the transaction with it. */
+  declare requestId?: Key;
 
-  /** @param reason A name from docs/reference/errors.md, such as "OVERLOADED". */
+  /**
+   * @param reason A name from docs/reference/errors.md, such as "OVERLOADED".
+   * @param key For a transaction, that of the action which has caused the failure, if one has.
+   */
   constructor(
     reason: string,
     message: string,

@@ -1,9 +1,10 @@
+export type { ActionOptions, Bounds, Condition, PutExpiry, Ttl } from './action-options.js';
 export { Bucket, type Cursor } from './bucket.js';
 export { Client } from './client.js';
 export { bytes, type Codec, counter, integer, json, latest, map, type Merged, set, text } from './codecs.js';
 export type { Counters } from './counters.js';
 export { DELETE } from './deletion.js';
-export { LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError } from './errors.js';
+export { type FailedAction, LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError } from './errors.js';
 export type { Key, SortKey } from './key.js';
 export type { Lease, LeaseOptions } from './lease.js';
 export type { CallEvent, CallListener } from './listener.js';
@@ -21,12 +22,12 @@ export type { Reason } from './reasons.js';
 export type { IncrementResult, Report, WriteResult } from './results.js';
 export type { Settings } from './settings.js';
 export {
-  type ActionOptions,
   type ActionResult,
   type CommitOptions,
-  type Condition,
   type TransactGetOptions,
   Transaction,
+  type TransactOptions,
 } from './transaction.js';
+export type { Tx } from './tx.js';
 export { type EntryJson, type PartitionEntry, Versioned } from './versioned.js';
 export type { WatchPage } from './watch.js';

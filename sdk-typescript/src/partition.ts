@@ -167,12 +167,10 @@ export class Partition<T, S extends SortKey = SortKey> {
     return { entries, cursor: (await this.keys(checked)).cursor(entries.at(-1)!.keyBytes, reverse) };
   }
 
-  /** Counts the keys by listing them, which takes a request for each thousand. */
+  /** Has the nodes count the keys. Like a query, the count is no snapshot. */
   async count(options: CountOptions<S> = {}): Promise<number> {
-    const entries = this.entries({ ...checkedPartitionOptions('count', options), keysOnly: true });
-    let found = 0;
-    while (!(await entries.next()).done) found++;
-    return found;
+    const [query] = await this.open(checkedPartitionOptions('count', options));
+    return query.count();
   }
 
   /**
@@ -220,6 +218,11 @@ export class Partition<T, S extends SortKey = SortKey> {
   }
 
   private async *entries(options: PageOptions): AsyncGenerator<PartitionEntry<T, Listed<S>>> {
+    const [query, keys] = await this.open(options);
+    for await (const entry of query) yield withSortKey(entry, keys.sortKey(entry.keyBytes) as Listed<S>);
+  }
+
+  private async open(options: PageOptions): Promise<[Query<T>, PartitionKeys]> {
     const { store, codec, newScope } = this.host;
     const prefix = encodeText('prefix', options.prefix ?? '');
     const bounds = (['start', 'end', 'after'] as const).map((what) =>
@@ -229,9 +232,7 @@ export class Partition<T, S extends SortKey = SortKey> {
     const [start, end, behind] = bounds.map((stored) => stored && keys.key(stored));
     const after = options.cursor ? keys.keyIn(options.cursor, options.reverse ?? false) : behind;
     const range = { ...options, start, end, after };
-    for await (const entry of new Query(store, newScope(keys.key(prefix), range), codec, range)) {
-      yield withSortKey(entry, keys.sortKey(entry.keyBytes) as Listed<S>);
-    }
+    return [new Query(store, newScope(keys.key(prefix), range), codec, range), keys];
   }
 
   /** @internal */

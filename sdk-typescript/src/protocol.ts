@@ -10,6 +10,11 @@ export const KEYS_ONLY_CONTEXT: Buffer = Buffer.from('keys-only');
 const ITEM_HEADER_BYTES = 4;
 /** For the tags and lengths of an action, its numbers and its expiry. */
 const ACTION_FIELD_BYTES = 56;
+const BOUND_BYTES = 11;
+/** Nodes of a lower level may ignore the fields that they do not know. */
+export const OLDEST_LEVEL = 11;
+/** Nodes of a lower level may ignore the conditions on values and `keepTtl` in a transaction, and write. */
+export const VALUE_CONDITIONS_LEVEL = 12;
 
 export type WriteRequest =
   | { readonly kind: 'put'; readonly message: Required<kv.PutRequest> }
@@ -71,6 +76,15 @@ export function isTransaction(request: Request): request is TransactionRequest {
 export function keyCount({ kind, message }: Request): number {
   if (kind === 'transact_write') return message.actions.length;
   return kind === 'transact_get' ? message.items.length : 1;
+}
+
+/** Returns the lowest cluster level at which the request may be sent. */
+export function levelFor({ kind, message }: Request): number {
+  if (kind !== 'transact_write') return kind === 'topology' ? 0 : OLDEST_LEVEL;
+  const hasLaterField = message.actions.some(
+    ({ ifValue, atLeast, atMost, keepTtl }) => keepTtl || (ifValue ?? atLeast ?? atMost) !== undefined,
+  );
+  return hasLaterField ? VALUE_CONDITIONS_LEVEL : OLDEST_LEVEL;
 }
 
 function isMutation(request: Request): request is MutationRequest {
@@ -155,8 +169,10 @@ export function payloadBytes({ kind, message }: Request): number {
 }
 
 /** Returns the most that an action or an item adds to the request of a transaction. */
-export function partBytes({ bucket, key, put }: { bucket: string; key: Uint8Array; put?: Uint8Array }): number {
-  return ACTION_FIELD_BYTES + Buffer.byteLength(bucket) + key.length + (put?.length ?? 0);
+export function partBytes(part: kv.TransactGetRequest_Item & Partial<kv.TransactWriteRequest_Action>): number {
+  const { bucket, key, put = EMPTY, ifValue = EMPTY, atLeast, atMost } = part;
+  const boundBytes = (atLeast ?? atMost) === undefined ? 0 : 2 * BOUND_BYTES;
+  return ACTION_FIELD_BYTES + boundBytes + Buffer.byteLength(bucket) + key.length + put.length + ifValue.length;
 }
 
 export function toDuration(millis: number): Duration {

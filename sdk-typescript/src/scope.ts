@@ -12,6 +12,16 @@ export interface Scope {
   readonly options: Options;
   /** Whether the requests belong to a lease, and so wait for no backlog of other calls. */
   readonly urgent?: boolean;
+  /** Completes the error of a request with several keys. */
+  readonly explain?: (error: QuorateError) => QuorateError;
+}
+
+/** What ends a call that has several keys. */
+export type TimeLimit = Pick<Scope, 'deadline' | 'options'>;
+
+/** Returns the options for a further call that must end within the limit. */
+export function optionsWithin({ deadline, options: { signal } }: TimeLimit): Options {
+  return { timeout: deadline - performance.now(), signal };
 }
 
 /** Returns a string that identifies the key among those of all buckets. Latin-1 keeps any two byte sequences apart. */

@@ -3,7 +3,7 @@ import { RetryBudget } from './budget.js';
 import { Call, type CallHost, type RetryRules } from './call.js';
 import { ContextCache } from './contexts.js';
 import type { Counters } from './counters.js';
-import { QuorateError } from './errors.js';
+import { interrupted, QuorateError } from './errors.js';
 import { Topology } from './generated/quorate/kv/v1/topology_service.js';
 import { Lanes } from './lanes.js';
 import { EMPTY } from './protocol.js';
@@ -28,6 +28,8 @@ export class Session implements CallHost, NodeHost {
     retriesRefused: 0,
     queueFull: 0,
     contextsForgotten: 0,
+    transactRepeats: 0,
+    transactTimeouts: 0,
   };
   readonly budget = new RetryBudget();
   readonly lanes = new Lanes();
@@ -73,6 +75,23 @@ export class Session implements CallHost, NodeHost {
     this.closed = true;
     for (const node of this.connected) node.disconnect(new Error('the client is closed'));
     for (const resume of this.pausedCalls) resume();
+  }
+
+  /** Waits for this time. It rejects as soon as the signal aborts or the client closes. */
+  async pause(millis: number, signal: AbortSignal | undefined): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const resume = () => {
+        clearTimeout(timer);
+        this.pausedCalls.delete(resume);
+        signal?.removeEventListener('abort', resume);
+        resolve();
+      };
+      const timer = setTimeout(resume, this.closed || signal?.aborted ? 0 : millis);
+      this.pausedCalls.add(resume);
+      signal?.addEventListener('abort', resume);
+    });
+    if (this.closed) throw new QuorateError('CLIENT_CLOSED', 'the client is closed');
+    if (signal?.aborted) throw interrupted(signal);
   }
 
   /** Tells later whether a ring was fetched meanwhile. A fetch that is under way may lack a new bucket, so it counts only for the first ring. */

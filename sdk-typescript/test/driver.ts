@@ -24,6 +24,8 @@ import {
   type Settings,
   type SortKey,
   text,
+  type Transaction,
+  type Tx,
   type Versioned,
   type WatchOptions,
   type WatchPage,
@@ -59,6 +61,10 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   actions: Step[];
   ifPresent?: boolean;
   ifVersion?: string;
+  ifValue?: unknown;
+  atLeast?: string;
+  atMost?: string;
+  run?: number;
   requestId?: string;
   add?: string[];
   remove?: string[];
@@ -236,27 +242,59 @@ async function onPartition(partition: Partition<unknown>, step: Step): Promise<o
   }
 }
 
+function placeOf(step: Step, { bucket = step.bucket, key, partition, sortKey }: Step) {
+  const keys = bucketOf({ ...step, bucket });
+  return partition === undefined ? ([keys, key] as const) : ([keys.partition(partition), sortKey] as const);
+}
+
+function addAction(step: Step, action: Step, target: Transaction | Tx): void {
+  const { op, ttl, keepTtl, ifAbsent, ifPresent, ifValue } = action;
+  const [ifVersion, atLeast, atMost] = [action.ifVersion, action.atLeast, action.atMost].map((digits) =>
+    digits === undefined ? undefined : BigInt(digits),
+  );
+  const all = { ttl, keepTtl, ifAbsent, ifPresent, ifValue, ifVersion, atLeast, atMost };
+  const options = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+  const [keys, key] = placeOf(step, action);
+  if (op === 'whileHeld') target.whileHeld(clients.get(step.client)!.leases.get(action.key)!);
+  else if (op === 'put') target.put(keys, key, action.value, options);
+  else if (op === 'increment') target.increment(keys, key, BigInt(action.by!), options);
+  else (target as Transaction)[op as 'check' | 'delete'](keys, key, options);
+}
+
 async function transact(client: Client, step: Step): Promise<object> {
   const { timeout, requestId } = step;
-  const places = step.actions.map(({ bucket = step.bucket, key, partition, sortKey }) => {
-    const keys = bucketOf({ ...step, bucket });
-    return partition === undefined ? ([keys, key] as const) : ([keys.partition(partition), sortKey] as const);
-  });
   if (step.op === 'transactGet') {
+    const places = step.actions.map((action) => placeOf(step, action));
     const seen = await client.transactGet(places, { timeout });
-    return { values: seen.map(({ value }) => value ?? null), version: String(seen[0]!.version ?? 0n) };
+    return { values: seen.map(({ value }) => value ?? null), version: seen[0] && String(seen[0].version ?? 0n) };
   }
   const transaction = client.transaction();
-  for (const [index, { op, value, by, ttl, ifAbsent, ifPresent, ifVersion }] of step.actions.entries()) {
-    const [keys, key] = places[index]!;
-    const condition = ifVersion ? { ifVersion: BigInt(ifVersion) } : { ifAbsent: !!ifAbsent, ifPresent: !!ifPresent };
-    if (op === 'put') transaction.put(keys, key, value, { ...condition, ttl });
-    else if (op === 'increment') transaction.increment(keys, key, BigInt(by!), { ...condition, ttl });
-    else transaction[op as 'check' | 'delete'](keys, key, condition);
-  }
+  for (const action of step.actions) addAction(step, action, transaction);
   const results = await transaction.commit({ timeout, requestId });
   const numbers = results.flatMap(({ number }) => (number === undefined ? [] : [String(number)]));
-  return { existed: results.map(({ existed }) => existed), numbers, version: String(results[0]!.version) };
+  return { existed: results.map(({ existed }) => existed), numbers, version: results[0]?.version.toString() };
+}
+
+async function transactFunction(client: Client, step: Step): Promise<object> {
+  const raised = new Error('the script has raised');
+  let runs = 0;
+  const script = async (tx: Tx) => {
+    const values: unknown[] = [];
+    runs++;
+    for (const action of step.actions.filter(({ run = runs }) => run === runs)) {
+      const { op, bucket = step.bucket } = action;
+      const [keys, key] = placeOf(step, action);
+      if (op === 'raise') throw raised;
+      if (op === 'get') values.push((await tx.get(keys, key)) ?? null);
+      else if (op === 'disturb') await bucketOf({ ...step, bucket }).put(action.key, action.value);
+      else addAction(step, action, tx);
+    }
+    return { values };
+  };
+  const result = await client
+    .transact(script, { timeout: step.timeout })
+    .catch((error: unknown) => (error === raised ? { raised: true } : describe(error)));
+  return { ...result, runs };
 }
 
 async function perform(step: Step): Promise<object | void> {
@@ -271,6 +309,8 @@ async function perform(step: Step): Promise<object | void> {
     case 'transact':
     case 'transactGet':
       return transact(client, step);
+    case 'transactFunction':
+      return transactFunction(client, step);
     case 'rotateToken':
       return client.rotateToken(step.token!);
     case 'heard': {
@@ -359,8 +399,9 @@ function describe(error: unknown): object {
     };
   }
   if (!(error instanceof QuorateError)) throw error;
-  const { reason, outcomeUnknown, retryable, details, message } = error;
-  return { error: reason, unknown: outcomeUnknown, retryable, details, message };
+  const { reason, outcomeUnknown, retryable, details, message, key = null, requestId } = error;
+  const failed = error.failed.map(({ index, bucket, key, condition }) => [index, bucket, key, condition]);
+  return { error: reason, unknown: outcomeUnknown, retryable, details, message, failed, key, requestId };
 }
 
 for await (const line of createInterface(process.stdin)) {

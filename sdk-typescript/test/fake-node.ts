@@ -57,7 +57,21 @@ export interface Operation {
 export interface Commit {
   requestId: Buffer;
   startTime?: Time;
-  actions: object[];
+  actions: CommitAction[];
+}
+
+export interface CommitAction {
+  key: Buffer;
+  put?: Buffer;
+  delete?: boolean;
+  increment?: number;
+  ifVersion?: number;
+  ifValue?: Buffer;
+  atLeast?: number;
+  atMost?: number;
+  keepTtl?: boolean;
+  expireAfter?: Time;
+  keptExpiry?: { expireTime?: Time };
 }
 
 interface AtomicRead {
@@ -80,14 +94,17 @@ export class FakeNode extends EventEmitter {
   /** Every scan returns these keys, on one page. */
   keys: Buffer[] = [];
   /** Queries get these pages in turn, and then the status of an unknown method. */
-  pages: { entries?: { key: Buffer; context?: Buffer; partial?: boolean }[]; resumeAfter?: Buffer }[] = [];
-  readonly queries: { after?: Buffer; limit: number }[] = [];
+  pages: { entries?: { key: Buffer; context?: Buffer; partial?: boolean }[]; resumeAfter?: Buffer; count?: number }[] =
+    [];
+  readonly queries: { after?: Buffer; limit: number; countOnly?: boolean; keysOnly?: boolean }[] = [];
   /** Each greeting says this. */
   offersTransactions = true;
   readonly commits: Commit[] = [];
   unaryTransactions = 0;
   /** Every transaction fails for this reason. */
   refusesCommits: string | undefined;
+  /** Every get fails for this reason. */
+  refusesGets: string | undefined;
   /** A stream with this authorization header fails before its greeting. */
   refused: string | undefined;
   /** A stream with this authorization header gets no greeting. */
@@ -234,6 +251,7 @@ export class FakeNode extends EventEmitter {
       const transactWrite = this.commit(operation.transactWrite);
       return this.refusesCommits ? refusal(id, this.refusesCommits) : { id, transactWrite };
     }
+    if (operation.get && this.refusesGets) return refusal(id, this.refusesGets);
     const write = operation.put ?? operation.delete;
     if (!write) return { id, get: { siblings: this.siblings, context: Buffer.from('read'), report: {} } };
     this.writes.push({ ...write, timeout, authorization });
@@ -257,11 +275,12 @@ function unaryRefusal(reason: string): Partial<grpc.StatusObject> {
 /** Returns the outcome of an operation that fails. */
 export function refusal(id: number, reason: string, retryAfterMillis = 0): object {
   // A reason such as "OVERLOADED@5000" says that the attempt has missed its window, and needs that time.
-  const [name = reason, needed] = reason.split('@');
+  // One such as "REQUEST_INVALID?action=1" has details, written as in a URL.
+  const [name = reason, query] = reason.replace('@', '?needed_millis=').split('?');
   const info: { reason: string; metadata: Record<string, string> } =
     reason === UNAPPLIED
       ? { reason: 'OUTCOME_UNKNOWN', metadata: { only_earlier_attempts: 'true' } }
-      : { reason: name, metadata: needed ? { needed_millis: needed } : {} };
+      : { reason: name, metadata: Object.fromEntries(new URLSearchParams(query)) };
   const detail = (type: string, value: Buffer) => ({ type_url: `type.googleapis.com/google.rpc.${type}`, value });
   const details = [
     detail('ErrorInfo', serialize(ErrorInfo, { ...info, domain: '' })),

@@ -50,6 +50,17 @@ void test('what would widen a delete is refused', async (context) => {
   assert.deepEqual(node.queries, []);
 });
 
+void test('a count adds up what nodes count and what they list', async (context) => {
+  const { node, room } = await partitioned(context);
+  node.pages = [{ count: 5000, resumeAfter: keyOf(5) }, { resumeAfter: keyOf(6) }, page(7, 8)];
+  assert.equal(await room.count(), 5002);
+  assert.deepEqual(
+    node.queries.map(({ countOnly, keysOnly }) => [countOnly, keysOnly]),
+    Array(3).fill([true, true]),
+  );
+  assert.deepEqual(node.queries.at(-1)?.after, keyOf(6));
+});
+
 void test('a name must be whole text', async (context) => {
   const { bucket } = await partitioned(context);
   assert.throws(() => bucket.partition('\ud83d'), /whole characters/);

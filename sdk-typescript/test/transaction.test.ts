@@ -12,10 +12,19 @@ void test('transactions: no condition gets lost', () => {
     { ifVersion: '7' },
     { ifAbsent: true, ifVersion: 7n },
     { ifCurrent: true },
+    { ifValue: undefined },
+    { ifValue: 'Ann', ifPresent: true },
+    { atLeast: 0 },
   ];
   for (const options of mistakes) {
     assert.throws(
       () => client.transaction().put(client.bucket('users'), '17', 'Ann', options as ActionOptions),
+      TypeError,
+    );
+  }
+  for (const options of [{ atLeast: undefined }, { atMost: null }, { atLeast: '0' }, { keepTtl: true }]) {
+    assert.throws(
+      () => client.transaction().increment(client.bucket('stock'), 'pen', -1, options as object),
       TypeError,
     );
   }

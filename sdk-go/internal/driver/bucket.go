@@ -30,6 +30,8 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return result{"value": value}, nil
 	case "transact":
 		return commit(ctx, s, codec)
+	case "transactFunction":
+		return transactFunction(ctx, s, codec), nil
 	case "transactGet":
 		return transactGet(ctx, s, codec)
 	case "read":

@@ -121,7 +121,18 @@ func describe(err error) result {
 		return result{"errors": reasons}
 	}
 	e := sdkError(err)
-	return result{"error": e.Reason, "unknown": e.OutcomeUnknown, "retryable": e.Retryable, "details": e.Details, "message": e.Message}
+	failed := [][]any{}
+	for _, each := range e.Failed {
+		failed = append(failed, []any{each.Index, each.Bucket, each.Key, each.Condition})
+	}
+	described := result{
+		"error": e.Reason, "unknown": e.OutcomeUnknown, "retryable": e.Retryable, "details": e.Details, "message": e.Message,
+		"failed": failed, "key": nil, "requestId": e.RequestID,
+	}
+	if e.Key != "" {
+		described["key"] = e.Key
+	}
+	return described
 }
 
 func reasonOrOK(err error) string {

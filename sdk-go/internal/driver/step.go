@@ -22,10 +22,11 @@ type step struct {
 	Keys, Clients []string
 	Value, Values json.RawMessage
 
-	Consistency, Mode            string
-	Context                      *string
-	R, W, TTL, Touch             int
-	IfAbsent, IfCurrent, KeepTTL bool
+	Consistency, Mode   string
+	Context             *string
+	R, W, TTL, Touch    int
+	IfAbsent, IfCurrent bool
+	KeepTTL             *bool
 
 	Add, Remove      []string
 	Assign           map[string]*string
@@ -62,6 +63,9 @@ type step struct {
 	Actions              []step
 	IfPresent            bool
 	IfVersion, RequestID string
+	AtLeast, AtMost      string
+	IfValue              json.RawMessage
+	Run                  int
 
 	Cursor   string
 	Existing bool
@@ -89,7 +93,7 @@ func bucketOf[T any](s step, clientName string, codec quorate.Codec[T]) quorate.
 		W:           s.W,
 		TTL:         millis(s.TTL),
 		Touch:       millis(s.Touch),
-		KeepTTL:     s.KeepTTL,
+		KeepTTL:     s.KeepTTL != nil && *s.KeepTTL,
 		EnsureTTL:   s.EnsureTTL,
 		Holder:      s.Holder,
 	}

@@ -1575,6 +1575,7 @@ type QueryRequest struct {
 	Limit         uint32                 `protobuf:"varint,7,opt,name=limit,proto3" json:"limit,omitempty"`
 	KeysOnly      bool                   `protobuf:"varint,8,opt,name=keys_only,json=keysOnly,proto3" json:"keys_only,omitempty"`
 	Options       *ReadOptions           `protobuf:"bytes,9,opt,name=options,proto3" json:"options,omitempty"`
+	CountOnly     bool                   `protobuf:"varint,10,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1672,10 +1673,18 @@ func (x *QueryRequest) GetOptions() *ReadOptions {
 	return nil
 }
 
+func (x *QueryRequest) GetCountOnly() bool {
+	if x != nil {
+		return x.CountOnly
+	}
+	return false
+}
+
 type QueryResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Entries       []*ScanResponse_Entry  `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
 	ResumeAfter   []byte                 `protobuf:"bytes,2,opt,name=resume_after,json=resumeAfter,proto3" json:"resume_after,omitempty"`
+	Count         uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1724,6 +1733,13 @@ func (x *QueryResponse) GetResumeAfter() []byte {
 	return nil
 }
 
+func (x *QueryResponse) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
 type ChangesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
@@ -1732,6 +1748,7 @@ type ChangesRequest struct {
 	Wait          *durationpb.Duration   `protobuf:"bytes,4,opt,name=wait,proto3" json:"wait,omitempty"`
 	FirstHash     []byte                 `protobuf:"bytes,5,opt,name=first_hash,json=firstHash,proto3" json:"first_hash,omitempty"`
 	LastHash      []byte                 `protobuf:"bytes,6,opt,name=last_hash,json=lastHash,proto3" json:"last_hash,omitempty"`
+	WithLocks     bool                   `protobuf:"varint,7,opt,name=with_locks,json=withLocks,proto3" json:"with_locks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1806,6 +1823,13 @@ func (x *ChangesRequest) GetLastHash() []byte {
 		return x.LastHash
 	}
 	return nil
+}
+
+func (x *ChangesRequest) GetWithLocks() bool {
+	if x != nil {
+		return x.WithLocks
+	}
+	return false
 }
 
 type ChangesResponse struct {
@@ -2228,6 +2252,230 @@ func (x *TransactGetResponse) GetResponses() []*GetResponse {
 	return nil
 }
 
+type PauseTransactionsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Buckets       []string               `protobuf:"bytes,1,rep,name=buckets,proto3" json:"buckets,omitempty"`
+	Since         [][]byte               `protobuf:"bytes,2,rep,name=since,proto3" json:"since,omitempty"`
+	PauseId       uint64                 `protobuf:"fixed64,3,opt,name=pause_id,json=pauseId,proto3" json:"pause_id,omitempty"`
+	Duration      *durationpb.Duration   `protobuf:"bytes,4,opt,name=duration,proto3" json:"duration,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PauseTransactionsRequest) Reset() {
+	*x = PauseTransactionsRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PauseTransactionsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PauseTransactionsRequest) ProtoMessage() {}
+
+func (x *PauseTransactionsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PauseTransactionsRequest.ProtoReflect.Descriptor instead.
+func (*PauseTransactionsRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *PauseTransactionsRequest) GetBuckets() []string {
+	if x != nil {
+		return x.Buckets
+	}
+	return nil
+}
+
+func (x *PauseTransactionsRequest) GetSince() [][]byte {
+	if x != nil {
+		return x.Since
+	}
+	return nil
+}
+
+func (x *PauseTransactionsRequest) GetPauseId() uint64 {
+	if x != nil {
+		return x.PauseId
+	}
+	return 0
+}
+
+func (x *PauseTransactionsRequest) GetDuration() *durationpb.Duration {
+	if x != nil {
+		return x.Duration
+	}
+	return nil
+}
+
+type PauseTransactionsResponse struct {
+	state         protoimpl.MessageState              `protogen:"open.v1"`
+	Counts        []byte                              `protobuf:"bytes,1,opt,name=counts,proto3" json:"counts,omitempty"`
+	Buckets       []*PauseTransactionsResponse_Bucket `protobuf:"bytes,2,rep,name=buckets,proto3" json:"buckets,omitempty"`
+	MissingNodes  []string                            `protobuf:"bytes,3,rep,name=missing_nodes,json=missingNodes,proto3" json:"missing_nodes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PauseTransactionsResponse) Reset() {
+	*x = PauseTransactionsResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PauseTransactionsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PauseTransactionsResponse) ProtoMessage() {}
+
+func (x *PauseTransactionsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PauseTransactionsResponse.ProtoReflect.Descriptor instead.
+func (*PauseTransactionsResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{31}
+}
+
+func (x *PauseTransactionsResponse) GetCounts() []byte {
+	if x != nil {
+		return x.Counts
+	}
+	return nil
+}
+
+func (x *PauseTransactionsResponse) GetBuckets() []*PauseTransactionsResponse_Bucket {
+	if x != nil {
+		return x.Buckets
+	}
+	return nil
+}
+
+func (x *PauseTransactionsResponse) GetMissingNodes() []string {
+	if x != nil {
+		return x.MissingNodes
+	}
+	return nil
+}
+
+type HoldChangesRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	BackupId      uint64                 `protobuf:"fixed64,1,opt,name=backup_id,json=backupId,proto3" json:"backup_id,omitempty"`
+	Buckets       []string               `protobuf:"bytes,2,rep,name=buckets,proto3" json:"buckets,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldChangesRequest) Reset() {
+	*x = HoldChangesRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldChangesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldChangesRequest) ProtoMessage() {}
+
+func (x *HoldChangesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldChangesRequest.ProtoReflect.Descriptor instead.
+func (*HoldChangesRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{32}
+}
+
+func (x *HoldChangesRequest) GetBackupId() uint64 {
+	if x != nil {
+		return x.BackupId
+	}
+	return 0
+}
+
+func (x *HoldChangesRequest) GetBuckets() []string {
+	if x != nil {
+		return x.Buckets
+	}
+	return nil
+}
+
+type HoldChangesResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldChangesResponse) Reset() {
+	*x = HoldChangesResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldChangesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldChangesResponse) ProtoMessage() {}
+
+func (x *HoldChangesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldChangesResponse.ProtoReflect.Descriptor instead.
+func (*HoldChangesResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *HoldChangesResponse) GetEpoch() uint64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
 type MultiWriteRequest_Write struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Op:
@@ -2243,7 +2491,7 @@ type MultiWriteRequest_Write struct {
 
 func (x *MultiWriteRequest_Write) Reset() {
 	*x = MultiWriteRequest_Write{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2255,7 +2503,7 @@ func (x *MultiWriteRequest_Write) String() string {
 func (*MultiWriteRequest_Write) ProtoMessage() {}
 
 func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2355,7 +2603,7 @@ type ScanResponse_Entry struct {
 
 func (x *ScanResponse_Entry) Reset() {
 	*x = ScanResponse_Entry{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2367,7 +2615,7 @@ func (x *ScanResponse_Entry) String() string {
 func (*ScanResponse_Entry) ProtoMessage() {}
 
 func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2438,7 +2686,7 @@ type PipelineRequest_Operation struct {
 
 func (x *PipelineRequest_Operation) Reset() {
 	*x = PipelineRequest_Operation{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2450,7 +2698,7 @@ func (x *PipelineRequest_Operation) String() string {
 func (*PipelineRequest_Operation) ProtoMessage() {}
 
 func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2612,7 +2860,7 @@ type PipelineResponse_Greeting struct {
 
 func (x *PipelineResponse_Greeting) Reset() {
 	*x = PipelineResponse_Greeting{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2624,7 +2872,7 @@ func (x *PipelineResponse_Greeting) String() string {
 func (*PipelineResponse_Greeting) ProtoMessage() {}
 
 func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2716,7 +2964,7 @@ type PipelineResponse_Outcome struct {
 
 func (x *PipelineResponse_Outcome) Reset() {
 	*x = PipelineResponse_Outcome{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2728,7 +2976,7 @@ func (x *PipelineResponse_Outcome) String() string {
 func (*PipelineResponse_Outcome) ProtoMessage() {}
 
 func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2890,6 +3138,7 @@ type TransactWriteRequest_Action struct {
 	//
 	//	*TransactWriteRequest_Action_IfVersion
 	//	*TransactWriteRequest_Action_IfPresent
+	//	*TransactWriteRequest_Action_IfValue
 	Condition isTransactWriteRequest_Action_Condition `protobuf_oneof:"condition"`
 	// Types that are valid to be assigned to Change:
 	//
@@ -2903,13 +3152,16 @@ type TransactWriteRequest_Action struct {
 	//	*TransactWriteRequest_Action_ExpireTime
 	//	*TransactWriteRequest_Action_KeptExpiry
 	Expiry        isTransactWriteRequest_Action_Expiry `protobuf_oneof:"expiry"`
+	AtLeast       *int64                               `protobuf:"zigzag64,12,opt,name=at_least,json=atLeast,proto3,oneof" json:"at_least,omitempty"`
+	AtMost        *int64                               `protobuf:"zigzag64,13,opt,name=at_most,json=atMost,proto3,oneof" json:"at_most,omitempty"`
+	KeepTtl       bool                                 `protobuf:"varint,14,opt,name=keep_ttl,json=keepTtl,proto3" json:"keep_ttl,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TransactWriteRequest_Action) Reset() {
 	*x = TransactWriteRequest_Action{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2921,7 +3173,7 @@ func (x *TransactWriteRequest_Action) String() string {
 func (*TransactWriteRequest_Action) ProtoMessage() {}
 
 func (x *TransactWriteRequest_Action) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2974,6 +3226,15 @@ func (x *TransactWriteRequest_Action) GetIfPresent() bool {
 		}
 	}
 	return false
+}
+
+func (x *TransactWriteRequest_Action) GetIfValue() []byte {
+	if x != nil {
+		if x, ok := x.Condition.(*TransactWriteRequest_Action_IfValue); ok {
+			return x.IfValue
+		}
+	}
+	return nil
 }
 
 func (x *TransactWriteRequest_Action) GetChange() isTransactWriteRequest_Action_Change {
@@ -3044,6 +3305,27 @@ func (x *TransactWriteRequest_Action) GetKeptExpiry() *KeptExpiry {
 	return nil
 }
 
+func (x *TransactWriteRequest_Action) GetAtLeast() int64 {
+	if x != nil && x.AtLeast != nil {
+		return *x.AtLeast
+	}
+	return 0
+}
+
+func (x *TransactWriteRequest_Action) GetAtMost() int64 {
+	if x != nil && x.AtMost != nil {
+		return *x.AtMost
+	}
+	return 0
+}
+
+func (x *TransactWriteRequest_Action) GetKeepTtl() bool {
+	if x != nil {
+		return x.KeepTtl
+	}
+	return false
+}
+
 type isTransactWriteRequest_Action_Condition interface {
 	isTransactWriteRequest_Action_Condition()
 }
@@ -3056,9 +3338,15 @@ type TransactWriteRequest_Action_IfPresent struct {
 	IfPresent bool `protobuf:"varint,4,opt,name=if_present,json=ifPresent,proto3,oneof"`
 }
 
+type TransactWriteRequest_Action_IfValue struct {
+	IfValue []byte `protobuf:"bytes,11,opt,name=if_value,json=ifValue,proto3,oneof"`
+}
+
 func (*TransactWriteRequest_Action_IfVersion) isTransactWriteRequest_Action_Condition() {}
 
 func (*TransactWriteRequest_Action_IfPresent) isTransactWriteRequest_Action_Condition() {}
+
+func (*TransactWriteRequest_Action_IfValue) isTransactWriteRequest_Action_Condition() {}
 
 type isTransactWriteRequest_Action_Change interface {
 	isTransactWriteRequest_Action_Change()
@@ -3115,7 +3403,7 @@ type TransactWriteResponse_Result struct {
 
 func (x *TransactWriteResponse_Result) Reset() {
 	*x = TransactWriteResponse_Result{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3127,7 +3415,7 @@ func (x *TransactWriteResponse_Result) String() string {
 func (*TransactWriteResponse_Result) ProtoMessage() {}
 
 func (x *TransactWriteResponse_Result) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3174,7 +3462,7 @@ type TransactGetRequest_Item struct {
 
 func (x *TransactGetRequest_Item) Reset() {
 	*x = TransactGetRequest_Item{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3186,7 +3474,7 @@ func (x *TransactGetRequest_Item) String() string {
 func (*TransactGetRequest_Item) ProtoMessage() {}
 
 func (x *TransactGetRequest_Item) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3212,6 +3500,82 @@ func (x *TransactGetRequest_Item) GetBucket() string {
 func (x *TransactGetRequest_Item) GetKey() []byte {
 	if x != nil {
 		return x.Key
+	}
+	return nil
+}
+
+type PauseTransactionsResponse_Bucket struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Id            uint32                 `protobuf:"varint,2,opt,name=id,proto3" json:"id,omitempty"`
+	N             uint32                 `protobuf:"varint,3,opt,name=n,proto3" json:"n,omitempty"`
+	HasLocks      bool                   `protobuf:"varint,4,opt,name=has_locks,json=hasLocks,proto3" json:"has_locks,omitempty"`
+	Quiet         []bool                 `protobuf:"varint,5,rep,packed,name=quiet,proto3" json:"quiet,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PauseTransactionsResponse_Bucket) Reset() {
+	*x = PauseTransactionsResponse_Bucket{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PauseTransactionsResponse_Bucket) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PauseTransactionsResponse_Bucket) ProtoMessage() {}
+
+func (x *PauseTransactionsResponse_Bucket) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PauseTransactionsResponse_Bucket.ProtoReflect.Descriptor instead.
+func (*PauseTransactionsResponse_Bucket) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{31, 0}
+}
+
+func (x *PauseTransactionsResponse_Bucket) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *PauseTransactionsResponse_Bucket) GetId() uint32 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *PauseTransactionsResponse_Bucket) GetN() uint32 {
+	if x != nil {
+		return x.N
+	}
+	return 0
+}
+
+func (x *PauseTransactionsResponse_Bucket) GetHasLocks() bool {
+	if x != nil {
+		return x.HasLocks
+	}
+	return false
+}
+
+func (x *PauseTransactionsResponse_Bucket) GetQuiet() []bool {
+	if x != nil {
+		return x.Quiet
 	}
 	return nil
 }
@@ -3368,7 +3732,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x125\n" +
 	"\bsiblings\x18\x03 \x03(\v2\x19.quorate.sdkgo.v1.SiblingR\bsiblings\x12\x18\n" +
 	"\acontext\x18\x04 \x01(\fR\acontext\x12\x18\n" +
-	"\apartial\x18\x05 \x01(\bR\apartial\"\x82\x02\n" +
+	"\apartial\x18\x05 \x01(\bR\apartial\"\xa1\x02\n" +
 	"\fQueryRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x14\n" +
@@ -3378,10 +3742,14 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x05after\x18\x06 \x01(\fR\x05after\x12\x14\n" +
 	"\x05limit\x18\a \x01(\rR\x05limit\x12\x1b\n" +
 	"\tkeys_only\x18\b \x01(\bR\bkeysOnly\x127\n" +
-	"\aoptions\x18\t \x01(\v2\x1d.quorate.sdkgo.v1.ReadOptionsR\aoptions\"r\n" +
+	"\aoptions\x18\t \x01(\v2\x1d.quorate.sdkgo.v1.ReadOptionsR\aoptions\x12\x1d\n" +
+	"\n" +
+	"count_only\x18\n" +
+	" \x01(\bR\tcountOnly\"\x88\x01\n" +
 	"\rQueryResponse\x12>\n" +
 	"\aentries\x18\x01 \x03(\v2$.quorate.sdkgo.v1.ScanResponse.EntryR\aentries\x12!\n" +
-	"\fresume_after\x18\x02 \x01(\fR\vresumeAfter\"\xc3\x01\n" +
+	"\fresume_after\x18\x02 \x01(\fR\vresumeAfter\x12\x14\n" +
+	"\x05count\x18\x03 \x01(\x04R\x05count\"\xe2\x01\n" +
 	"\x0eChangesRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x16\n" +
@@ -3389,7 +3757,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x04wait\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x04wait\x12\x1d\n" +
 	"\n" +
 	"first_hash\x18\x05 \x01(\fR\tfirstHash\x12\x1b\n" +
-	"\tlast_hash\x18\x06 \x01(\fR\blastHash\"\xc7\x01\n" +
+	"\tlast_hash\x18\x06 \x01(\fR\blastHash\x12\x1d\n" +
+	"\n" +
+	"with_locks\x18\a \x01(\bR\twithLocks\"\xc7\x01\n" +
 	"\x0fChangesResponse\x12>\n" +
 	"\aentries\x18\x01 \x03(\v2$.quorate.sdkgo.v1.ScanResponse.EntryR\aentries\x12\x16\n" +
 	"\x06cursor\x18\x02 \x01(\fR\x06cursor\x12\x1a\n" +
@@ -3448,20 +3818,21 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\aoutcomeB\b\n" +
 	"\x06_shareB\n" +
 	"\n" +
-	"\b_backlog\"\xdf\x04\n" +
+	"\b_backlog\"\xee\x05\n" +
 	"\x14TransactWriteRequest\x12G\n" +
 	"\aactions\x18\x01 \x03(\v2-.quorate.sdkgo.v1.TransactWriteRequest.ActionR\aactions\x12\x1d\n" +
 	"\n" +
 	"request_id\x18\x02 \x01(\fR\trequestId\x129\n" +
 	"\n" +
-	"start_time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tstartTime\x1a\xa3\x03\n" +
+	"start_time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\tstartTime\x1a\xb2\x04\n" +
 	"\x06Action\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x1f\n" +
 	"\n" +
 	"if_version\x18\x03 \x01(\x04H\x00R\tifVersion\x12\x1f\n" +
 	"\n" +
-	"if_present\x18\x04 \x01(\bH\x00R\tifPresent\x12\x12\n" +
+	"if_present\x18\x04 \x01(\bH\x00R\tifPresent\x12\x1b\n" +
+	"\bif_value\x18\v \x01(\fH\x00R\aifValue\x12\x12\n" +
 	"\x03put\x18\x05 \x01(\fH\x01R\x03put\x12\x18\n" +
 	"\x06delete\x18\x06 \x01(\bH\x01R\x06delete\x12\x1e\n" +
 	"\tincrement\x18\a \x01(\x12H\x01R\tincrement\x12>\n" +
@@ -3470,10 +3841,16 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"expireTime\x12?\n" +
 	"\vkept_expiry\x18\n" +
 	" \x01(\v2\x1c.quorate.sdkgo.v1.KeptExpiryH\x02R\n" +
-	"keptExpiryB\v\n" +
+	"keptExpiry\x12\x1e\n" +
+	"\bat_least\x18\f \x01(\x12H\x03R\aatLeast\x88\x01\x01\x12\x1c\n" +
+	"\aat_most\x18\r \x01(\x12H\x04R\x06atMost\x88\x01\x01\x12\x19\n" +
+	"\bkeep_ttl\x18\x0e \x01(\bR\akeepTtlB\v\n" +
 	"\tconditionB\b\n" +
 	"\x06changeB\b\n" +
-	"\x06expiry\"\xc7\x01\n" +
+	"\x06expiryB\v\n" +
+	"\t_at_leastB\n" +
+	"\n" +
+	"\b_at_most\"\xc7\x01\n" +
 	"\x15TransactWriteResponse\x12H\n" +
 	"\aresults\x18\x01 \x03(\v2..quorate.sdkgo.v1.TransactWriteResponse.ResultR\aresults\x1ad\n" +
 	"\x06Result\x12\x18\n" +
@@ -3487,7 +3864,27 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\"R\n" +
 	"\x13TransactGetResponse\x12;\n" +
-	"\tresponses\x18\x01 \x03(\v2\x1d.quorate.sdkgo.v1.GetResponseR\tresponses2\xb2\b\n" +
+	"\tresponses\x18\x01 \x03(\v2\x1d.quorate.sdkgo.v1.GetResponseR\tresponses\"\x9c\x01\n" +
+	"\x18PauseTransactionsRequest\x12\x18\n" +
+	"\abuckets\x18\x01 \x03(\tR\abuckets\x12\x14\n" +
+	"\x05since\x18\x02 \x03(\fR\x05since\x12\x19\n" +
+	"\bpause_id\x18\x03 \x01(\x06R\apauseId\x125\n" +
+	"\bduration\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\bduration\"\x95\x02\n" +
+	"\x19PauseTransactionsResponse\x12\x16\n" +
+	"\x06counts\x18\x01 \x01(\fR\x06counts\x12L\n" +
+	"\abuckets\x18\x02 \x03(\v22.quorate.sdkgo.v1.PauseTransactionsResponse.BucketR\abuckets\x12#\n" +
+	"\rmissing_nodes\x18\x03 \x03(\tR\fmissingNodes\x1am\n" +
+	"\x06Bucket\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\rR\x02id\x12\f\n" +
+	"\x01n\x18\x03 \x01(\rR\x01n\x12\x1b\n" +
+	"\thas_locks\x18\x04 \x01(\bR\bhasLocks\x12\x14\n" +
+	"\x05quiet\x18\x05 \x03(\bR\x05quiet\"K\n" +
+	"\x12HoldChangesRequest\x12\x1b\n" +
+	"\tbackup_id\x18\x01 \x01(\x06R\bbackupId\x12\x18\n" +
+	"\abuckets\x18\x02 \x03(\tR\abuckets\"+\n" +
+	"\x13HoldChangesResponse\x12\x14\n" +
+	"\x05epoch\x18\x01 \x01(\x04R\x05epoch2\xfc\t\n" +
 	"\tKvService\x12B\n" +
 	"\x03Get\x12\x1c.quorate.sdkgo.v1.GetRequest\x1a\x1d.quorate.sdkgo.v1.GetResponse\x12B\n" +
 	"\x03Put\x12\x1c.quorate.sdkgo.v1.PutRequest\x1a\x1d.quorate.sdkgo.v1.PutResponse\x12K\n" +
@@ -3502,7 +3899,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\aChanges\x12 .quorate.sdkgo.v1.ChangesRequest\x1a!.quorate.sdkgo.v1.ChangesResponse\x12H\n" +
 	"\x05Query\x12\x1e.quorate.sdkgo.v1.QueryRequest\x1a\x1f.quorate.sdkgo.v1.QueryResponse\x12`\n" +
 	"\rTransactWrite\x12&.quorate.sdkgo.v1.TransactWriteRequest\x1a'.quorate.sdkgo.v1.TransactWriteResponse\x12Z\n" +
-	"\vTransactGet\x12$.quorate.sdkgo.v1.TransactGetRequest\x1a%.quorate.sdkgo.v1.TransactGetResponseB\x7f\n" +
+	"\vTransactGet\x12$.quorate.sdkgo.v1.TransactGetRequest\x1a%.quorate.sdkgo.v1.TransactGetResponse\x12l\n" +
+	"\x11PauseTransactions\x12*.quorate.sdkgo.v1.PauseTransactionsRequest\x1a+.quorate.sdkgo.v1.PauseTransactionsResponse\x12Z\n" +
+	"\vHoldChanges\x12$.quorate.sdkgo.v1.HoldChangesRequest\x1a%.quorate.sdkgo.v1.HoldChangesResponseB\x7f\n" +
 	"\x17dev.quorate.proto.kv.v1B\x0eKvServiceProtoP\x01Z quorate.dev/sdk-go/internal/kvpb\xaa\x02\rQuorate.Kv.V1\xca\x02\rQuorate\\Kv\\V1\xea\x02\x0fQuorate::Kv::V1b\x06proto3"
 
 var (
@@ -3517,159 +3916,170 @@ func file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP() []byte {
 	return file_quorate_sdkgo_v1_kv_service_proto_rawDescData
 }
 
-var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
+var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
 var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
-	(*ReadOptions)(nil),                  // 0: quorate.sdkgo.v1.ReadOptions
-	(*WriteOptions)(nil),                 // 1: quorate.sdkgo.v1.WriteOptions
-	(*AttemptWindow)(nil),                // 2: quorate.sdkgo.v1.AttemptWindow
-	(*KeptExpiry)(nil),                   // 3: quorate.sdkgo.v1.KeptExpiry
-	(*GetRequest)(nil),                   // 4: quorate.sdkgo.v1.GetRequest
-	(*GetResponse)(nil),                  // 5: quorate.sdkgo.v1.GetResponse
-	(*PutRequest)(nil),                   // 6: quorate.sdkgo.v1.PutRequest
-	(*PutResponse)(nil),                  // 7: quorate.sdkgo.v1.PutResponse
-	(*DeleteRequest)(nil),                // 8: quorate.sdkgo.v1.DeleteRequest
-	(*DeleteResponse)(nil),               // 9: quorate.sdkgo.v1.DeleteResponse
-	(*IncrementRequest)(nil),             // 10: quorate.sdkgo.v1.IncrementRequest
-	(*IncrementResponse)(nil),            // 11: quorate.sdkgo.v1.IncrementResponse
-	(*UpdateSetRequest)(nil),             // 12: quorate.sdkgo.v1.UpdateSetRequest
-	(*UpdateSetResponse)(nil),            // 13: quorate.sdkgo.v1.UpdateSetResponse
-	(*MultiGetRequest)(nil),              // 14: quorate.sdkgo.v1.MultiGetRequest
-	(*MultiGetResponse)(nil),             // 15: quorate.sdkgo.v1.MultiGetResponse
-	(*MultiWriteRequest)(nil),            // 16: quorate.sdkgo.v1.MultiWriteRequest
-	(*MultiWriteResponse)(nil),           // 17: quorate.sdkgo.v1.MultiWriteResponse
-	(*ScanRequest)(nil),                  // 18: quorate.sdkgo.v1.ScanRequest
-	(*ScanResponse)(nil),                 // 19: quorate.sdkgo.v1.ScanResponse
-	(*QueryRequest)(nil),                 // 20: quorate.sdkgo.v1.QueryRequest
-	(*QueryResponse)(nil),                // 21: quorate.sdkgo.v1.QueryResponse
-	(*ChangesRequest)(nil),               // 22: quorate.sdkgo.v1.ChangesRequest
-	(*ChangesResponse)(nil),              // 23: quorate.sdkgo.v1.ChangesResponse
-	(*PipelineRequest)(nil),              // 24: quorate.sdkgo.v1.PipelineRequest
-	(*PipelineResponse)(nil),             // 25: quorate.sdkgo.v1.PipelineResponse
-	(*TransactWriteRequest)(nil),         // 26: quorate.sdkgo.v1.TransactWriteRequest
-	(*TransactWriteResponse)(nil),        // 27: quorate.sdkgo.v1.TransactWriteResponse
-	(*TransactGetRequest)(nil),           // 28: quorate.sdkgo.v1.TransactGetRequest
-	(*TransactGetResponse)(nil),          // 29: quorate.sdkgo.v1.TransactGetResponse
-	(*MultiWriteRequest_Write)(nil),      // 30: quorate.sdkgo.v1.MultiWriteRequest.Write
-	(*ScanResponse_Entry)(nil),           // 31: quorate.sdkgo.v1.ScanResponse.Entry
-	(*PipelineRequest_Operation)(nil),    // 32: quorate.sdkgo.v1.PipelineRequest.Operation
-	(*PipelineResponse_Greeting)(nil),    // 33: quorate.sdkgo.v1.PipelineResponse.Greeting
-	(*PipelineResponse_Outcome)(nil),     // 34: quorate.sdkgo.v1.PipelineResponse.Outcome
-	(*TransactWriteRequest_Action)(nil),  // 35: quorate.sdkgo.v1.TransactWriteRequest.Action
-	(*TransactWriteResponse_Result)(nil), // 36: quorate.sdkgo.v1.TransactWriteResponse.Result
-	(*TransactGetRequest_Item)(nil),      // 37: quorate.sdkgo.v1.TransactGetRequest.Item
-	(Consistency)(0),                     // 38: quorate.sdkgo.v1.Consistency
-	(Mode)(0),                            // 39: quorate.sdkgo.v1.Mode
-	(*durationpb.Duration)(nil),          // 40: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),        // 41: google.protobuf.Timestamp
-	(*Sibling)(nil),                      // 42: quorate.sdkgo.v1.Sibling
-	(*Report)(nil),                       // 43: quorate.sdkgo.v1.Report
-	(*status.Status)(nil),                // 44: google.rpc.Status
+	(*ReadOptions)(nil),                      // 0: quorate.sdkgo.v1.ReadOptions
+	(*WriteOptions)(nil),                     // 1: quorate.sdkgo.v1.WriteOptions
+	(*AttemptWindow)(nil),                    // 2: quorate.sdkgo.v1.AttemptWindow
+	(*KeptExpiry)(nil),                       // 3: quorate.sdkgo.v1.KeptExpiry
+	(*GetRequest)(nil),                       // 4: quorate.sdkgo.v1.GetRequest
+	(*GetResponse)(nil),                      // 5: quorate.sdkgo.v1.GetResponse
+	(*PutRequest)(nil),                       // 6: quorate.sdkgo.v1.PutRequest
+	(*PutResponse)(nil),                      // 7: quorate.sdkgo.v1.PutResponse
+	(*DeleteRequest)(nil),                    // 8: quorate.sdkgo.v1.DeleteRequest
+	(*DeleteResponse)(nil),                   // 9: quorate.sdkgo.v1.DeleteResponse
+	(*IncrementRequest)(nil),                 // 10: quorate.sdkgo.v1.IncrementRequest
+	(*IncrementResponse)(nil),                // 11: quorate.sdkgo.v1.IncrementResponse
+	(*UpdateSetRequest)(nil),                 // 12: quorate.sdkgo.v1.UpdateSetRequest
+	(*UpdateSetResponse)(nil),                // 13: quorate.sdkgo.v1.UpdateSetResponse
+	(*MultiGetRequest)(nil),                  // 14: quorate.sdkgo.v1.MultiGetRequest
+	(*MultiGetResponse)(nil),                 // 15: quorate.sdkgo.v1.MultiGetResponse
+	(*MultiWriteRequest)(nil),                // 16: quorate.sdkgo.v1.MultiWriteRequest
+	(*MultiWriteResponse)(nil),               // 17: quorate.sdkgo.v1.MultiWriteResponse
+	(*ScanRequest)(nil),                      // 18: quorate.sdkgo.v1.ScanRequest
+	(*ScanResponse)(nil),                     // 19: quorate.sdkgo.v1.ScanResponse
+	(*QueryRequest)(nil),                     // 20: quorate.sdkgo.v1.QueryRequest
+	(*QueryResponse)(nil),                    // 21: quorate.sdkgo.v1.QueryResponse
+	(*ChangesRequest)(nil),                   // 22: quorate.sdkgo.v1.ChangesRequest
+	(*ChangesResponse)(nil),                  // 23: quorate.sdkgo.v1.ChangesResponse
+	(*PipelineRequest)(nil),                  // 24: quorate.sdkgo.v1.PipelineRequest
+	(*PipelineResponse)(nil),                 // 25: quorate.sdkgo.v1.PipelineResponse
+	(*TransactWriteRequest)(nil),             // 26: quorate.sdkgo.v1.TransactWriteRequest
+	(*TransactWriteResponse)(nil),            // 27: quorate.sdkgo.v1.TransactWriteResponse
+	(*TransactGetRequest)(nil),               // 28: quorate.sdkgo.v1.TransactGetRequest
+	(*TransactGetResponse)(nil),              // 29: quorate.sdkgo.v1.TransactGetResponse
+	(*PauseTransactionsRequest)(nil),         // 30: quorate.sdkgo.v1.PauseTransactionsRequest
+	(*PauseTransactionsResponse)(nil),        // 31: quorate.sdkgo.v1.PauseTransactionsResponse
+	(*HoldChangesRequest)(nil),               // 32: quorate.sdkgo.v1.HoldChangesRequest
+	(*HoldChangesResponse)(nil),              // 33: quorate.sdkgo.v1.HoldChangesResponse
+	(*MultiWriteRequest_Write)(nil),          // 34: quorate.sdkgo.v1.MultiWriteRequest.Write
+	(*ScanResponse_Entry)(nil),               // 35: quorate.sdkgo.v1.ScanResponse.Entry
+	(*PipelineRequest_Operation)(nil),        // 36: quorate.sdkgo.v1.PipelineRequest.Operation
+	(*PipelineResponse_Greeting)(nil),        // 37: quorate.sdkgo.v1.PipelineResponse.Greeting
+	(*PipelineResponse_Outcome)(nil),         // 38: quorate.sdkgo.v1.PipelineResponse.Outcome
+	(*TransactWriteRequest_Action)(nil),      // 39: quorate.sdkgo.v1.TransactWriteRequest.Action
+	(*TransactWriteResponse_Result)(nil),     // 40: quorate.sdkgo.v1.TransactWriteResponse.Result
+	(*TransactGetRequest_Item)(nil),          // 41: quorate.sdkgo.v1.TransactGetRequest.Item
+	(*PauseTransactionsResponse_Bucket)(nil), // 42: quorate.sdkgo.v1.PauseTransactionsResponse.Bucket
+	(Consistency)(0),                         // 43: quorate.sdkgo.v1.Consistency
+	(Mode)(0),                                // 44: quorate.sdkgo.v1.Mode
+	(*durationpb.Duration)(nil),              // 45: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),            // 46: google.protobuf.Timestamp
+	(*Sibling)(nil),                          // 47: quorate.sdkgo.v1.Sibling
+	(*Report)(nil),                           // 48: quorate.sdkgo.v1.Report
+	(*status.Status)(nil),                    // 49: google.rpc.Status
 }
 var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
-	38, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	39, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	38, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	39, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	40, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
+	43, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	44, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	43, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	44, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	45, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
 	3,  // 5: quorate.sdkgo.v1.WriteOptions.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	41, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
+	46, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
 	2,  // 7: quorate.sdkgo.v1.WriteOptions.window:type_name -> quorate.sdkgo.v1.AttemptWindow
-	41, // 8: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
+	46, // 8: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
 	0,  // 9: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	40, // 10: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
-	42, // 11: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	41, // 12: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
+	45, // 10: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
+	47, // 11: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	46, // 12: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 13: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	42, // 14: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	43, // 15: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
+	47, // 14: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	48, // 15: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 16: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	42, // 17: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	43, // 18: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
+	47, // 17: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	48, // 18: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 19: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	43, // 20: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
-	41, // 21: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
-	41, // 22: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
+	48, // 20: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
+	46, // 21: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
+	46, // 22: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 23: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	41, // 24: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
-	43, // 25: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	46, // 24: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
+	48, // 25: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
 	0,  // 26: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
 	5,  // 27: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	44, // 28: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	30, // 29: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	49, // 28: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	34, // 29: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
 	7,  // 30: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
 	9,  // 31: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	44, // 32: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	49, // 32: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
 	11, // 33: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
 	13, // 34: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
 	0,  // 35: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	31, // 36: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	35, // 36: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
 	0,  // 37: quorate.sdkgo.v1.QueryRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	31, // 38: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	40, // 39: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
-	31, // 40: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	32, // 41: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	33, // 42: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	34, // 43: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	35, // 44: quorate.sdkgo.v1.TransactWriteRequest.actions:type_name -> quorate.sdkgo.v1.TransactWriteRequest.Action
-	41, // 45: quorate.sdkgo.v1.TransactWriteRequest.start_time:type_name -> google.protobuf.Timestamp
-	36, // 46: quorate.sdkgo.v1.TransactWriteResponse.results:type_name -> quorate.sdkgo.v1.TransactWriteResponse.Result
-	37, // 47: quorate.sdkgo.v1.TransactGetRequest.items:type_name -> quorate.sdkgo.v1.TransactGetRequest.Item
+	35, // 38: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	45, // 39: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
+	35, // 40: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	36, // 41: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	37, // 42: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	38, // 43: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	39, // 44: quorate.sdkgo.v1.TransactWriteRequest.actions:type_name -> quorate.sdkgo.v1.TransactWriteRequest.Action
+	46, // 45: quorate.sdkgo.v1.TransactWriteRequest.start_time:type_name -> google.protobuf.Timestamp
+	40, // 46: quorate.sdkgo.v1.TransactWriteResponse.results:type_name -> quorate.sdkgo.v1.TransactWriteResponse.Result
+	41, // 47: quorate.sdkgo.v1.TransactGetRequest.items:type_name -> quorate.sdkgo.v1.TransactGetRequest.Item
 	5,  // 48: quorate.sdkgo.v1.TransactGetResponse.responses:type_name -> quorate.sdkgo.v1.GetResponse
-	6,  // 49: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	8,  // 50: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	10, // 51: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	12, // 52: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	42, // 53: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	40, // 54: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	4,  // 55: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	6,  // 56: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	8,  // 57: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	10, // 58: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	12, // 59: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	26, // 60: quorate.sdkgo.v1.PipelineRequest.Operation.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteRequest
-	28, // 61: quorate.sdkgo.v1.PipelineRequest.Operation.transact_get:type_name -> quorate.sdkgo.v1.TransactGetRequest
-	5,  // 62: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	7,  // 63: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	9,  // 64: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	44, // 65: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	11, // 66: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	13, // 67: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	27, // 68: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteResponse
-	29, // 69: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_get:type_name -> quorate.sdkgo.v1.TransactGetResponse
-	40, // 70: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
-	41, // 71: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
-	3,  // 72: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	4,  // 73: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	6,  // 74: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	8,  // 75: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	10, // 76: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	12, // 77: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	14, // 78: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	16, // 79: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	24, // 80: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	18, // 81: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	22, // 82: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	20, // 83: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
-	26, // 84: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
-	28, // 85: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
-	5,  // 86: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	7,  // 87: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	9,  // 88: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	11, // 89: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	13, // 90: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	15, // 91: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	17, // 92: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	25, // 93: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	19, // 94: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	23, // 95: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	21, // 96: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
-	27, // 97: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
-	29, // 98: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
-	86, // [86:99] is the sub-list for method output_type
-	73, // [73:86] is the sub-list for method input_type
-	73, // [73:73] is the sub-list for extension type_name
-	73, // [73:73] is the sub-list for extension extendee
-	0,  // [0:73] is the sub-list for field type_name
+	45, // 49: quorate.sdkgo.v1.PauseTransactionsRequest.duration:type_name -> google.protobuf.Duration
+	42, // 50: quorate.sdkgo.v1.PauseTransactionsResponse.buckets:type_name -> quorate.sdkgo.v1.PauseTransactionsResponse.Bucket
+	6,  // 51: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	8,  // 52: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	10, // 53: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	12, // 54: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	47, // 55: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	45, // 56: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	4,  // 57: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	6,  // 58: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	8,  // 59: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	10, // 60: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	12, // 61: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	26, // 62: quorate.sdkgo.v1.PipelineRequest.Operation.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteRequest
+	28, // 63: quorate.sdkgo.v1.PipelineRequest.Operation.transact_get:type_name -> quorate.sdkgo.v1.TransactGetRequest
+	5,  // 64: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	7,  // 65: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	9,  // 66: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	49, // 67: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	11, // 68: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	13, // 69: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	27, // 70: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteResponse
+	29, // 71: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_get:type_name -> quorate.sdkgo.v1.TransactGetResponse
+	45, // 72: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
+	46, // 73: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
+	3,  // 74: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
+	4,  // 75: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	6,  // 76: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	8,  // 77: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	10, // 78: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	12, // 79: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	14, // 80: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	16, // 81: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	24, // 82: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	18, // 83: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	22, // 84: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	20, // 85: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
+	26, // 86: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
+	28, // 87: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
+	30, // 88: quorate.sdkgo.v1.KvService.PauseTransactions:input_type -> quorate.sdkgo.v1.PauseTransactionsRequest
+	32, // 89: quorate.sdkgo.v1.KvService.HoldChanges:input_type -> quorate.sdkgo.v1.HoldChangesRequest
+	5,  // 90: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	7,  // 91: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	9,  // 92: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	11, // 93: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	13, // 94: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	15, // 95: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	17, // 96: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	25, // 97: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	19, // 98: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	23, // 99: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	21, // 100: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
+	27, // 101: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
+	29, // 102: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
+	31, // 103: quorate.sdkgo.v1.KvService.PauseTransactions:output_type -> quorate.sdkgo.v1.PauseTransactionsResponse
+	33, // 104: quorate.sdkgo.v1.KvService.HoldChanges:output_type -> quorate.sdkgo.v1.HoldChangesResponse
+	90, // [90:105] is the sub-list for method output_type
+	75, // [75:90] is the sub-list for method input_type
+	75, // [75:75] is the sub-list for extension type_name
+	75, // [75:75] is the sub-list for extension extendee
+	0,  // [0:75] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -3693,13 +4103,13 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*MultiWriteResponse_UpdateSet)(nil),
 	}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34].OneofWrappers = []any{
 		(*MultiWriteRequest_Write_Put)(nil),
 		(*MultiWriteRequest_Write_Delete)(nil),
 		(*MultiWriteRequest_Write_Increment)(nil),
 		(*MultiWriteRequest_Write_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36].OneofWrappers = []any{
 		(*PipelineRequest_Operation_Get)(nil),
 		(*PipelineRequest_Operation_Put)(nil),
 		(*PipelineRequest_Operation_Delete)(nil),
@@ -3708,7 +4118,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineRequest_Operation_TransactWrite)(nil),
 		(*PipelineRequest_Operation_TransactGet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
 		(*PipelineResponse_Outcome_Put)(nil),
 		(*PipelineResponse_Outcome_Delete)(nil),
@@ -3718,9 +4128,10 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineResponse_Outcome_TransactWrite)(nil),
 		(*PipelineResponse_Outcome_TransactGet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39].OneofWrappers = []any{
 		(*TransactWriteRequest_Action_IfVersion)(nil),
 		(*TransactWriteRequest_Action_IfPresent)(nil),
+		(*TransactWriteRequest_Action_IfValue)(nil),
 		(*TransactWriteRequest_Action_Put)(nil),
 		(*TransactWriteRequest_Action_Delete)(nil),
 		(*TransactWriteRequest_Action_Increment)(nil),
@@ -3728,14 +4139,14 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*TransactWriteRequest_Action_ExpireTime)(nil),
 		(*TransactWriteRequest_Action_KeptExpiry)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36].OneofWrappers = []any{}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[40].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_sdkgo_v1_kv_service_proto_rawDesc), len(file_quorate_sdkgo_v1_kv_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   38,
+			NumMessages:   43,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -247,6 +247,7 @@ type GetTopologyResponse struct {
 	Topology      *Topology              `protobuf:"bytes,1,opt,name=topology,proto3" json:"topology,omitempty"`
 	Limits        *Limits                `protobuf:"bytes,2,opt,name=limits,proto3" json:"limits,omitempty"`
 	Time          *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=time,proto3" json:"time,omitempty"`
+	Admin         bool                   `protobuf:"varint,4,opt,name=admin,proto3" json:"admin,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -300,6 +301,13 @@ func (x *GetTopologyResponse) GetTime() *timestamppb.Timestamp {
 		return x.Time
 	}
 	return nil
+}
+
+func (x *GetTopologyResponse) GetAdmin() bool {
+	if x != nil {
+		return x.Admin
+	}
+	return false
 }
 
 type Topology_Node struct {
@@ -556,11 +564,12 @@ const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\rmax_key_bytes\x18\x01 \x01(\rR\vmaxKeyBytes\x12(\n" +
 	"\x10max_record_bytes\x18\x02 \x01(\rR\x0emaxRecordBytes\x12*\n" +
 	"\x11max_message_bytes\x18\x03 \x01(\rR\x0fmaxMessageBytes\x12%\n" +
-	"\x0emax_operations\x18\x04 \x01(\rR\rmaxOperations\"\xaf\x01\n" +
+	"\x0emax_operations\x18\x04 \x01(\rR\rmaxOperations\"\xc5\x01\n" +
 	"\x13GetTopologyResponse\x126\n" +
 	"\btopology\x18\x01 \x01(\v2\x1a.quorate.sdkgo.v1.TopologyR\btopology\x120\n" +
 	"\x06limits\x18\x02 \x01(\v2\x18.quorate.sdkgo.v1.LimitsR\x06limits\x12.\n" +
-	"\x04time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04time2m\n" +
+	"\x04time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x14\n" +
+	"\x05admin\x18\x04 \x01(\bR\x05admin2m\n" +
 	"\x0fTopologyService\x12Z\n" +
 	"\vGetTopology\x12$.quorate.sdkgo.v1.GetTopologyRequest\x1a%.quorate.sdkgo.v1.GetTopologyResponseB\x85\x01\n" +
 	"\x17dev.quorate.proto.kv.v1B\x14TopologyServiceProtoP\x01Z quorate.dev/sdk-go/internal/kvpb\xaa\x02\rQuorate.Kv.V1\xca\x02\rQuorate\\Kv\\V1\xea\x02\x0fQuorate::Kv::V1b\x06proto3"

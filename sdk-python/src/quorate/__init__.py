@@ -8,10 +8,11 @@ Example:
 
 import pkgutil
 
+from ._actions import Bounds, Condition
 from ._aio import AsyncBucket, AsyncClient, AsyncPartition
 from ._blocking import Bucket, Client, Partition
 from ._codecs import BYTES, COUNTER, INTEGER, JSON, MAP, SET, TEXT, Codec, json_codec, latest, text_codec
-from ._errors import LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError
+from ._errors import FailedAction, LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError
 from ._lease import AsyncLease, Lease
 from ._listener import CallEvent
 from ._options import Options, Settings
@@ -21,7 +22,8 @@ from ._query import AsyncQuery, Query
 from ._reasons import Reason
 from ._results import IncrementResult, Report, Versioned, WriteResult
 from ._scan import AsyncScan, Scan
-from ._transaction import ActionResult, AsyncTransaction, Condition, Transaction
+from ._transact import AsyncTx, Tx
+from ._transaction import ActionResult, AsyncTransaction, Transaction
 from ._update import DELETE
 from ._watch import AsyncWatch, Watch, WatchPage
 
@@ -44,12 +46,15 @@ __all__ = [
     "AsyncQuery",
     "AsyncScan",
     "AsyncTransaction",
+    "AsyncTx",
     "AsyncWatch",
+    "Bounds",
     "Bucket",
     "CallEvent",
     "Client",
     "Codec",
     "Condition",
+    "FailedAction",
     "IncrementResult",
     "Lease",
     "LeaseHeldError",
@@ -68,6 +73,7 @@ __all__ = [
     "Settings",
     "SortKey",
     "Transaction",
+    "Tx",
     "Versioned",
     "Watch",
     "WatchPage",

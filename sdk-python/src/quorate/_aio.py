@@ -10,6 +10,7 @@ from . import _combining as combining
 from . import _messages as pb
 from . import _writes as writes
 from ._acquisition import acquire
+from ._actions import Item, Keys
 from ._call import Target
 from ._claim import Claim, holder_in
 from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
@@ -21,11 +22,11 @@ from ._many import K, for_each_key
 from ._options import (
     Options,
     Settings,
-    check_amount,
     check_count,
     check_flag,
     check_holder,
     check_listing_names,
+    check_number,
     check_seconds,
     checked_options,
     checked_settings,
@@ -43,7 +44,8 @@ from ._ring import BucketType
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
 from ._state import ClientState
-from ._transaction import AsyncTransaction, Item, Keys, transact_get
+from ._transact import AsyncTx, Result, transact
+from ._transaction import AsyncTransaction, transact_get
 from ._types import LEASE, MEMBERS, read_for, resolve_empty_context, separator_of
 from ._update import DELETE, Change, Update
 from ._watch import AsyncWatch, Feed, Progress, hash_range
@@ -81,12 +83,16 @@ class AsyncClient:
             raise TypeError(f'the name of a bucket must be a string, such as "default", not {name!r}')
         return AsyncBucket(self._sessions, name, codec)
 
+    async def transact(self, function: Callable[[AsyncTx], Awaitable[Result]], *, timeout: float | None = None) -> Result:  # noqa: ASYNC109
+        """Runs an async function as one transaction, like `Client.transact`. A call whose task is cancelled may have committed."""
+        return await transact(self._sessions, function, timeout)
+
     def transaction(self) -> AsyncTransaction:
         """Begins a list of actions on keys of linearizable buckets, which its `commit` applies all at one moment, or not at all."""
         return AsyncTransaction(self._sessions)
 
     async def transact_get(self, items: Iterable[tuple[Keys[T], Key | SortKey]], *, timeout: float | None = None) -> list[Versioned[T]]:  # noqa: ASYNC109
-        """Reads up to 128 keys of linearizable buckets as of one moment. Each item is a bucket or a partition, and a key."""
+        """Reads up to 1,024 keys of linearizable buckets as of one moment. Each item is a bucket or a partition, and a key."""
         return await transact_get(self._sessions, items, timeout)
 
     def rotate_token(self, token: str) -> None:
@@ -343,7 +349,7 @@ class AsyncBucket(Generic[T]):
         return await deletion.run(entry async for entry in self.query(prefix, end=end, **reading) if chosen(entry.key_bytes))
 
     async def _increment(self, key: Key, by: int, options: Options) -> pb.IncrementResponse:
-        check_amount(by)
+        check_number("the amount of an increment", by)
         # Increments commute and carry no context, so they need no lane.
         call = increment_call(self._write_target(key, options), by)
         return await self._sessions.current().run(call)
@@ -507,12 +513,11 @@ class AsyncPartition(Generic[T]):
         return PartitionPage(entries, keys.cursor(entries[-1].key_bytes, reverse) if len(found) > limit else None)
 
     async def count(self, *, prefix: str = "", start: SortKey | None = None, end: SortKey | None = None, **options: Unpack[Options]) -> int:
-        """Counts the keys by listing them."""
+        """Has the nodes count the keys."""
         check_listing_names("count", options, "prefix", "start", "end")
-        count = 0
-        async for _ in self.query(prefix=prefix, start=start, end=end, keys_only=True, **checked_options(options)):
-            count += 1
-        return count
+        wanted = SortKeyRange(prefix, start, end, None)
+        keys = await self._find_keys(checked_options(options))
+        return await self._bucket.query(**wanted.within(keys), **options)._count()  # noqa: SLF001
 
     async def delete_before(self, sort_key: SortKey, **options: Unpack[Options]) -> int:
         """Deletes the numbers below a number, or the texts below a text, and returns how many."""

@@ -1,10 +1,11 @@
 """The API for programs that do not use asyncio."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Generic, Self, Unpack, overload
 
 from . import _background as background
 from ._acquisition import acquire_blocking
+from ._actions import Item, Keys
 from ._aio import DEFAULT_PAGE_LIMIT, AsyncBucket, AsyncClient, AsyncPartition
 from ._codecs import TEXT, Codec, Merged, T
 from ._keys import Key
@@ -17,7 +18,8 @@ from ._partition_results import PartitionEntry, PartitionPage, PartitionQuery
 from ._query import Query
 from ._results import IncrementResult, Versioned, WriteResult
 from ._scan import Scan
-from ._transaction import Item, Keys, Transaction
+from ._transact import Result, Tx, transact_blocking
+from ._transaction import Transaction
 from ._update import Change
 from ._watch import Watch
 
@@ -52,12 +54,31 @@ class Client:
         """Returns the bucket "default", or one from "kvctl bucket create", with values in the format of `codec`."""
         return Bucket(self._client.bucket(name, codec))
 
+    def transact(self, function: Callable[[Tx], Result], *, timeout: float | None = None) -> Result:
+        """Runs a function as one transaction on keys of linearizable buckets, and returns its result.
+
+        The changes take effect when the function has returned, and only if nothing that it has read has changed. Otherwise it runs
+        again, so it must have no other effects. A run that is repeated may have seen keys of different moments. If the function raises
+        an exception, nothing is written, and the exception passes once its reads are confirmed.
+
+        `timeout` covers all runs. If other writers win until then, the call fails with OVERLOADED. An unknown outcome ends it too.
+
+        Example:
+            def sell(tx: Tx) -> None:
+                if tx.get(orders, "17") is None:
+                    tx.put(orders, "17", "two books")
+                    tx.increment(stock, "book", -2, at_least=0)
+
+            client.transact(sell)
+        """
+        return transact_blocking(self._client._sessions, function, timeout)  # noqa: SLF001
+
     def transaction(self) -> Transaction:
         """Begins a list of actions on keys of linearizable buckets, which its `commit` applies all at one moment, or not at all."""
         return Transaction(self._client._sessions)  # noqa: SLF001
 
     def transact_get(self, items: Iterable[tuple[Keys[T], Key | SortKey]], *, timeout: float | None = None) -> list[Versioned[T]]:
-        """Reads up to 128 keys of linearizable buckets as of one moment. It locks them, so it costs as much as a write.
+        """Reads up to 1,024 keys of linearizable buckets as of one moment. It locks them only if it meets a writer.
 
         Each item is a bucket and a key, or a partition and a sort key.
 
@@ -453,7 +474,7 @@ class Partition(Generic[T]):
         )
 
     def count(self, *, prefix: str = "", start: SortKey | None = None, end: SortKey | None = None, **options: Unpack[Options]) -> int:
-        """Counts the keys by listing them, which takes a request for each thousand."""
+        """Has the nodes count the keys. Like a query, the count is no snapshot."""
         return background.run(self._partition.count(prefix=prefix, start=start, end=end, **options))
 
     def delete_before(self, sort_key: SortKey, **options: Unpack[Options]) -> int:

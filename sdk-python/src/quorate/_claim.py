@@ -45,7 +45,7 @@ class Claim:
         self.stored_ttl = max(ttl, min(ttl + SKEW_MARGIN_SECONDS, MAX_LIFE_SECONDS))
         self.fence = 0
         self.renewed_at = Moment.now()  #: When the last successful put left. No node can have started the lease's time before that.
-        self._value = (secrets.token_hex(16) + (f" {holder}" if holder else "")).encode()
+        self.value = (secrets.token_hex(16) + (f" {holder}" if holder else "")).encode()
         self._context: bytes | None = None  # This is None unless the key had the value at the last answer.
         self._doubt_since: Moment | None = None  # A put that may still create the value, even after a release, has left then.
         self._may_have_deleted = False
@@ -184,7 +184,7 @@ class Claim:
     async def _write(self, options: Options, context: bytes) -> WriteResponse:
         """Deletes unless the options have a ttl."""
         target = dataclasses.replace(self.new_target(), options=options)
-        request = put_request(target, self._value, context) if "ttl" in options else delete_request(target, context)
+        request = put_request(target, self.value, context) if "ttl" in options else delete_request(target, context)
         response = await self.sessions.current().run(write_call(target, request, PERSISTENT))
         self._context = response.context if "ttl" in options else None
         return response
@@ -194,7 +194,7 @@ class Claim:
 
     async def _read_own(self) -> pb.Sibling | None:
         seen = await self.read()
-        if [sibling.value for sibling in seen.siblings] != [self._value]:
+        if [sibling.value for sibling in seen.siblings] != [self.value]:
             self._context = None
             return None
         self._context = seen.context

@@ -1,6 +1,7 @@
 """The exceptions of the SDK, and their translation from what nodes send."""
 
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any, cast
 
 from google.protobuf.message import DecodeError
@@ -11,16 +12,36 @@ from ._reasons import Reason
 from ._retry import RETRYABLE
 
 
+@dataclass(frozen=True, slots=True)
+class FailedAction:
+    """An action of a transaction whose condition has failed.
+
+    Attributes:
+        index: Its place among the actions, from 0.
+        bucket: The name of its bucket.
+        key: Its whole key, also if it was given as a sort key.
+        condition: "if_absent", "if_present", "if_version", "if_value", "at_least" or "at_most". The version 0 counts as "if_absent".
+    """
+
+    index: int
+    bucket: str
+    key: str
+    condition: str
+
+
 class QuorateError(Exception):
     """The failure of a call.
 
     Attributes:
         reason: A name such as "OVERLOADED". docs/reference/errors.md lists all of them, and so does the type `Reason`.
-        key: The key of the call. Bytes that are not UTF-8 are decoded with `surrogateescape`.
+        key: The key of the call. Bytes that are not UTF-8 are decoded with `surrogateescape`. For a transaction, it is the key of the
+            action that `details` describe, or None if no action is the cause.
         details: The names and numbers that the node has added.
         retryable: The same call may succeed later.
         retry_after: The seconds that the node has asked the client to wait, or 0.
         outcome_unknown: The write may have been applied, or may be applied later.
+        failed: All actions of a transaction whose conditions have failed, in their order. It is empty for other failures.
+        request_id: The id of a failed commit, with which `commit` repeats it. It is None for other calls.
     """
 
     def __init__(self, reason: str, message: str, key: str | None = None) -> None:
@@ -31,6 +52,8 @@ class QuorateError(Exception):
         self.retryable = reason in RETRYABLE
         self.retry_after = 0.0
         self.outcome_unknown = False
+        self.failed: list[FailedAction] = []
+        self.request_id: str | None = None
 
     def __str__(self) -> str:
         caveat = "; the write may have been applied" if self.outcome_unknown else ""
@@ -47,7 +70,7 @@ class LeaseHeldError(QuorateError):
 
 
 class LeaseLostError(QuorateError):
-    """A lease has ended without being released, and may have another holder. The reason is PRECONDITION_FAILED."""
+    """A lease has ended, and may have another holder. The reason is PRECONDITION_FAILED."""
 
 
 class ManyKeysError(ExceptionGroup[Exception]):

@@ -18,12 +18,12 @@ def latest_expiry(siblings: Sequence[pb.Sibling]) -> pb.Timestamp | None:
     return max((sibling.expire_time for sibling in siblings), key=_epoch_seconds)
 
 
-def keep_expiry(options: pb.WriteOptions, replaced: Sequence[pb.Sibling]) -> None:
+def keep_expiry(kept: pb.KeptExpiry, replaced: Sequence[pb.Sibling]) -> None:
     """Makes a put take over the expiry of the values that it replaces."""
-    options.kept_expiry.SetInParent()
+    kept.SetInParent()
     expiry = latest_expiry(replaced)
     if expiry is not None:
-        options.kept_expiry.expire_time.CopyFrom(expiry)
+        kept.expire_time.CopyFrom(expiry)
 
 
 def _epoch_seconds(timestamp: pb.Timestamp) -> float:

@@ -34,7 +34,8 @@ class AsyncLease:
         self.fence = claim.fence
         self._claim = claim
         self._process = this_process()
-        self._ran_out = False  # Any thread may set this. All other state belongs to the event loop.
+        self._loop = asyncio.get_running_loop()
+        self._ran_out = self._key_lost = False  # Any thread may set these. All other state belongs to the event loop.
         self._ended = asyncio.Event()
         self._loss: str | None = None
         self._renewal_failure: QuorateError | None = None
@@ -47,7 +48,7 @@ class AsyncLease:
         """Whether the lease has been neither released nor lost. Once this is False, it stays so."""
         if self._seconds_left() <= 0:
             self._ran_out = True
-        return not (self._ran_out or self._ended.is_set() or self._is_inherited())
+        return not (self._ran_out or self._key_lost or self._ended.is_set() or self._is_inherited())
 
     async def ended(self) -> None:
         """Waits until the lease is lost or released."""
@@ -72,7 +73,7 @@ class AsyncLease:
             self._renewal_failure = error
             raise
         if self._check():
-            self._lose("its key was deleted or has another holder")
+            self._lose_key()
         if self._loss:
             raise self._lost_error(self._loss)
         state = "belongs to the process that has forked this one" if self._is_inherited() else "was released"
@@ -106,10 +107,14 @@ class AsyncLease:
         return self._claim.ttl - self._claim.renewed_at.age()
 
     def _check(self) -> bool:
-        """Returns `held`, and reports the loss if the time has run out."""
+        """Returns `held`, and reports the loss if the time has run out, or a transaction has found the key lost."""
         if self.held:
             return True
-        if not self._ended.is_set() and not self._is_inherited():
+        if self._ended.is_set() or self._is_inherited():
+            return False
+        if self._key_lost:
+            self._lose_key()
+        else:
             cause = f" ({self._renewal_failure})" if self._renewal_failure else ""
             self._lose(f"it was not renewed within its {self._claim.ttl} s{cause}")
             # An unanswered renewal may have extended the value. Deleting it sooner than it would otherwise have expired would shorten
@@ -120,6 +125,15 @@ class AsyncLease:
     def _withdraw(self) -> None:
         if not self._claim.sessions.client.closed:
             self._claim.withdraw()
+
+    def _note_lost_key(self) -> None:
+        self._key_lost = True
+        if not self._is_inherited():
+            with suppress(RuntimeError):  # The loop is closed, so it runs no callbacks.
+                self._loop.call_soon_threadsafe(self._check)
+
+    def _lose_key(self) -> None:
+        self._lose("its key was deleted or has another holder")
 
     def _lose(self, cause: str) -> None:
         self._loss = f"{self._claim} was lost: {cause}; stop the work that it protects, and take a new lease"
@@ -198,6 +212,21 @@ class Lease:
 
     def __exit__(self, *_: object) -> None:
         background.run(self._lease.__aexit__(), cancel_if_interrupted=False)
+
+
+def unwrapped(lease: Lease | AsyncLease) -> AsyncLease:
+    if not isinstance(lease, Lease | AsyncLease):
+        raise TypeError(f"while_held takes what bucket.lease(...) has returned, not {lease!r}")
+    return lease._lease if isinstance(lease, Lease) else lease  # noqa: SLF001
+
+
+def claim_of(lease: AsyncLease) -> Claim:
+    return lease._claim  # noqa: SLF001
+
+
+def lose_key(lease: AsyncLease) -> None:
+    """Ends a lease whose check in a transaction has failed. Any thread may call this."""
+    lease._note_lost_key()  # noqa: SLF001
 
 
 def _check_callback(callback: object) -> None:

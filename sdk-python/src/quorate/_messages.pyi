@@ -410,7 +410,7 @@ class ScanResponse(_message.Message):
     def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., next_page_token: _Optional[bytes] = ...) -> None: ...
 
 class QueryRequest(_message.Message):
-    __slots__ = ("bucket", "prefix", "start", "end", "reverse", "after", "limit", "keys_only", "options")
+    __slots__ = ("bucket", "prefix", "start", "end", "reverse", "after", "limit", "keys_only", "options", "count_only")
     BUCKET_FIELD_NUMBER: _ClassVar[int]
     PREFIX_FIELD_NUMBER: _ClassVar[int]
     START_FIELD_NUMBER: _ClassVar[int]
@@ -420,6 +420,7 @@ class QueryRequest(_message.Message):
     LIMIT_FIELD_NUMBER: _ClassVar[int]
     KEYS_ONLY_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
+    COUNT_ONLY_FIELD_NUMBER: _ClassVar[int]
     bucket: str
     prefix: bytes
     start: bytes
@@ -429,31 +430,36 @@ class QueryRequest(_message.Message):
     limit: int
     keys_only: bool
     options: ReadOptions
-    def __init__(self, bucket: _Optional[str] = ..., prefix: _Optional[bytes] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., reverse: _Optional[bool] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., keys_only: _Optional[bool] = ..., options: _Optional[_Union[ReadOptions, _Mapping]] = ...) -> None: ...
+    count_only: bool
+    def __init__(self, bucket: _Optional[str] = ..., prefix: _Optional[bytes] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., reverse: _Optional[bool] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., keys_only: _Optional[bool] = ..., options: _Optional[_Union[ReadOptions, _Mapping]] = ..., count_only: _Optional[bool] = ...) -> None: ...
 
 class QueryResponse(_message.Message):
-    __slots__ = ("entries", "resume_after")
+    __slots__ = ("entries", "resume_after", "count")
     ENTRIES_FIELD_NUMBER: _ClassVar[int]
     RESUME_AFTER_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
     entries: _containers.RepeatedCompositeFieldContainer[ScanResponse.Entry]
     resume_after: bytes
-    def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., resume_after: _Optional[bytes] = ...) -> None: ...
+    count: int
+    def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., resume_after: _Optional[bytes] = ..., count: _Optional[int] = ...) -> None: ...
 
 class ChangesRequest(_message.Message):
-    __slots__ = ("bucket", "prefix", "cursor", "wait", "first_hash", "last_hash")
+    __slots__ = ("bucket", "prefix", "cursor", "wait", "first_hash", "last_hash", "with_locks")
     BUCKET_FIELD_NUMBER: _ClassVar[int]
     PREFIX_FIELD_NUMBER: _ClassVar[int]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
     WAIT_FIELD_NUMBER: _ClassVar[int]
     FIRST_HASH_FIELD_NUMBER: _ClassVar[int]
     LAST_HASH_FIELD_NUMBER: _ClassVar[int]
+    WITH_LOCKS_FIELD_NUMBER: _ClassVar[int]
     bucket: str
     prefix: bytes
     cursor: bytes
     wait: Duration
     first_hash: bytes
     last_hash: bytes
-    def __init__(self, bucket: _Optional[str] = ..., prefix: _Optional[bytes] = ..., cursor: _Optional[bytes] = ..., wait: _Optional[_Union[Duration, _Mapping]] = ..., first_hash: _Optional[bytes] = ..., last_hash: _Optional[bytes] = ...) -> None: ...
+    with_locks: bool
+    def __init__(self, bucket: _Optional[str] = ..., prefix: _Optional[bytes] = ..., cursor: _Optional[bytes] = ..., wait: _Optional[_Union[Duration, _Mapping]] = ..., first_hash: _Optional[bytes] = ..., last_hash: _Optional[bytes] = ..., with_locks: _Optional[bool] = ...) -> None: ...
 
 class ChangesResponse(_message.Message):
     __slots__ = ("entries", "cursor", "complete", "missing_nodes", "caught_up")
@@ -561,28 +567,36 @@ class PipelineResponse(_message.Message):
 class TransactWriteRequest(_message.Message):
     __slots__ = ("actions", "request_id", "start_time")
     class Action(_message.Message):
-        __slots__ = ("bucket", "key", "if_version", "if_present", "put", "delete", "increment", "expire_after", "expire_time", "kept_expiry")
+        __slots__ = ("bucket", "key", "if_version", "if_present", "if_value", "put", "delete", "increment", "expire_after", "expire_time", "kept_expiry", "at_least", "at_most", "keep_ttl")
         BUCKET_FIELD_NUMBER: _ClassVar[int]
         KEY_FIELD_NUMBER: _ClassVar[int]
         IF_VERSION_FIELD_NUMBER: _ClassVar[int]
         IF_PRESENT_FIELD_NUMBER: _ClassVar[int]
+        IF_VALUE_FIELD_NUMBER: _ClassVar[int]
         PUT_FIELD_NUMBER: _ClassVar[int]
         DELETE_FIELD_NUMBER: _ClassVar[int]
         INCREMENT_FIELD_NUMBER: _ClassVar[int]
         EXPIRE_AFTER_FIELD_NUMBER: _ClassVar[int]
         EXPIRE_TIME_FIELD_NUMBER: _ClassVar[int]
         KEPT_EXPIRY_FIELD_NUMBER: _ClassVar[int]
+        AT_LEAST_FIELD_NUMBER: _ClassVar[int]
+        AT_MOST_FIELD_NUMBER: _ClassVar[int]
+        KEEP_TTL_FIELD_NUMBER: _ClassVar[int]
         bucket: str
         key: bytes
         if_version: int
         if_present: bool
+        if_value: bytes
         put: bytes
         delete: bool
         increment: int
         expire_after: Duration
         expire_time: Timestamp
         kept_expiry: KeptExpiry
-        def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., if_version: _Optional[int] = ..., if_present: _Optional[bool] = ..., put: _Optional[bytes] = ..., delete: _Optional[bool] = ..., increment: _Optional[int] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ...) -> None: ...
+        at_least: int
+        at_most: int
+        keep_ttl: bool
+        def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., if_version: _Optional[int] = ..., if_present: _Optional[bool] = ..., if_value: _Optional[bytes] = ..., put: _Optional[bytes] = ..., delete: _Optional[bool] = ..., increment: _Optional[int] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ..., at_least: _Optional[int] = ..., at_most: _Optional[int] = ..., keep_ttl: _Optional[bool] = ...) -> None: ...
     ACTIONS_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     START_TIME_FIELD_NUMBER: _ClassVar[int]
@@ -624,6 +638,55 @@ class TransactGetResponse(_message.Message):
     RESPONSES_FIELD_NUMBER: _ClassVar[int]
     responses: _containers.RepeatedCompositeFieldContainer[GetResponse]
     def __init__(self, responses: _Optional[_Iterable[_Union[GetResponse, _Mapping]]] = ...) -> None: ...
+
+class PauseTransactionsRequest(_message.Message):
+    __slots__ = ("buckets", "since", "pause_id", "duration")
+    BUCKETS_FIELD_NUMBER: _ClassVar[int]
+    SINCE_FIELD_NUMBER: _ClassVar[int]
+    PAUSE_ID_FIELD_NUMBER: _ClassVar[int]
+    DURATION_FIELD_NUMBER: _ClassVar[int]
+    buckets: _containers.RepeatedScalarFieldContainer[str]
+    since: _containers.RepeatedScalarFieldContainer[bytes]
+    pause_id: int
+    duration: Duration
+    def __init__(self, buckets: _Optional[_Iterable[str]] = ..., since: _Optional[_Iterable[bytes]] = ..., pause_id: _Optional[int] = ..., duration: _Optional[_Union[Duration, _Mapping]] = ...) -> None: ...
+
+class PauseTransactionsResponse(_message.Message):
+    __slots__ = ("counts", "buckets", "missing_nodes")
+    class Bucket(_message.Message):
+        __slots__ = ("name", "id", "n", "has_locks", "quiet")
+        NAME_FIELD_NUMBER: _ClassVar[int]
+        ID_FIELD_NUMBER: _ClassVar[int]
+        N_FIELD_NUMBER: _ClassVar[int]
+        HAS_LOCKS_FIELD_NUMBER: _ClassVar[int]
+        QUIET_FIELD_NUMBER: _ClassVar[int]
+        name: str
+        id: int
+        n: int
+        has_locks: bool
+        quiet: _containers.RepeatedScalarFieldContainer[bool]
+        def __init__(self, name: _Optional[str] = ..., id: _Optional[int] = ..., n: _Optional[int] = ..., has_locks: _Optional[bool] = ..., quiet: _Optional[_Iterable[bool]] = ...) -> None: ...
+    COUNTS_FIELD_NUMBER: _ClassVar[int]
+    BUCKETS_FIELD_NUMBER: _ClassVar[int]
+    MISSING_NODES_FIELD_NUMBER: _ClassVar[int]
+    counts: bytes
+    buckets: _containers.RepeatedCompositeFieldContainer[PauseTransactionsResponse.Bucket]
+    missing_nodes: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, counts: _Optional[bytes] = ..., buckets: _Optional[_Iterable[_Union[PauseTransactionsResponse.Bucket, _Mapping]]] = ..., missing_nodes: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class HoldChangesRequest(_message.Message):
+    __slots__ = ("backup_id", "buckets")
+    BACKUP_ID_FIELD_NUMBER: _ClassVar[int]
+    BUCKETS_FIELD_NUMBER: _ClassVar[int]
+    backup_id: int
+    buckets: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, backup_id: _Optional[int] = ..., buckets: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class HoldChangesResponse(_message.Message):
+    __slots__ = ("epoch",)
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    epoch: int
+    def __init__(self, epoch: _Optional[int] = ...) -> None: ...
 
 class MergedValue(_message.Message):
     __slots__ = ("kind", "entries")
@@ -733,14 +796,16 @@ class Limits(_message.Message):
     def __init__(self, max_key_bytes: _Optional[int] = ..., max_record_bytes: _Optional[int] = ..., max_message_bytes: _Optional[int] = ..., max_operations: _Optional[int] = ...) -> None: ...
 
 class GetTopologyResponse(_message.Message):
-    __slots__ = ("topology", "limits", "time")
+    __slots__ = ("topology", "limits", "time", "admin")
     TOPOLOGY_FIELD_NUMBER: _ClassVar[int]
     LIMITS_FIELD_NUMBER: _ClassVar[int]
     TIME_FIELD_NUMBER: _ClassVar[int]
+    ADMIN_FIELD_NUMBER: _ClassVar[int]
     topology: Topology
     limits: Limits
     time: Timestamp
-    def __init__(self, topology: _Optional[_Union[Topology, _Mapping]] = ..., limits: _Optional[_Union[Limits, _Mapping]] = ..., time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
+    admin: bool
+    def __init__(self, topology: _Optional[_Union[Topology, _Mapping]] = ..., limits: _Optional[_Union[Limits, _Mapping]] = ..., time: _Optional[_Union[Timestamp, _Mapping]] = ..., admin: _Optional[bool] = ...) -> None: ...
 
 class ErrorInfo(_message.Message):
     __slots__ = ("reason", "domain", "metadata")

@@ -142,11 +142,19 @@ def check_count(name: str, value: object) -> None:
         raise ValueError(f"{name} must be from 1 to {MAX_COUNT}, not {value}")
 
 
-def check_amount(amount: object) -> None:
-    if isinstance(amount, bool) or not isinstance(amount, int):
-        raise TypeError(f"the amount of an increment must be a whole number, not {amount!r}")
-    if not -(2**63) <= amount < 2**63:
-        raise ValueError(f"the amount of an increment must fit into 64 bits with a sign, which {amount} does not")
+def check_number(name: str, value: object) -> None:
+    if isinstance(value, bool) or not isinstance(value, int):
+        raise TypeError(f"{name} must be a whole number, not {value!r}")
+    if not -(2**63) <= value < 2**63:
+        raise ValueError(f"{name} must fit into 64 bits with a sign, which {value} does not")
+
+
+def refuse_awaitable(result: object, message: str) -> None:
+    """Raises TypeError if a program's function has returned without doing its work, because it is async."""
+    if inspect.isawaitable(result):
+        if inspect.iscoroutine(result):
+            result.close()
+        raise TypeError(message)
 
 
 def check_holder(holder: object) -> None:

@@ -35,18 +35,30 @@ class QueryPages(Generic[T]):
     def needs_page(self) -> bool:
         return self._has_more and not self._entries
 
+    async def count(self) -> int:
+        """Has the nodes count the keys of a query without a limit. Those of version 1.4.0 list them all the same."""
+        self._request.count_only = self._request.keys_only = True
+        count = 0
+        while self._has_more:
+            page = await self._next_page()
+            count += page.count + len(page.entries)
+        return count
+
     async def read_page(self) -> None:
+        self._entries = deque((await self._next_page()).entries)
+
+    async def _next_page(self) -> pb.QueryResponse:
         self._request.limit = int(min(self._request.limit, self._wanted))
         call: Call[pb.QueryResponse] = Call("query", self._request, self._new_target())
         session = self._sessions.current()
         page = await session.run(call)
         if placement := session.state.ring.buckets.get(call.target.bucket):
             self._separator = placement.separator
-        self._entries = deque(page.entries)
         self._wanted -= len(page.entries)
         self._request.after = page.resume_after
         # A page that covers only deleted keys is empty, and is not the end.
         self._has_more = bool(page.resume_after) and self._wanted > 0
+        return page
 
     def take(self) -> Versioned[T] | None:
         """Returns the next entry of the page, if it has one."""
@@ -67,6 +79,10 @@ class AsyncQuery(AsyncEntries[T]):
     """A `Query` for `async for`, in one task."""
 
     _call = "query"
+    _pages: QueryPages[T]
+
+    async def _count(self) -> int:
+        return await self._pages.count()
 
     def blocking(self) -> Query[T]:
         """Returns the same query for code that cannot await."""

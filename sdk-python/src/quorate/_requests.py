@@ -25,7 +25,7 @@ def put_request(target: Target, value: bytes, context: bytes, replaced: Sequence
     options = _write_options(target)
     ttl = _lifetime(target, "ttl", target.options["ttl"]) if "ttl" in target.options else None
     if target.options.get("keep_ttl") and replaced:
-        keep_expiry(options, replaced)
+        keep_expiry(options.kept_expiry, replaced)
     elif ttl is not None:
         options.expire_after.CopyFrom(ttl)
     return pb.PutRequest(bucket=target.bucket, key=target.key, value=value, context=context, options=options)

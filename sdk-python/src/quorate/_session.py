@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, suppress
 
 from . import _messages as pb
@@ -22,6 +23,7 @@ MAX_REQUEST_BYTES = 2 << 20
 REFRESH_PAUSE_SECONDS = 0.25
 OLDEST_LEVEL = 11  #: Nodes of a lower level may ignore the fields that they do not know.
 OLDEST_RELEASE = "1.4.0"  #: This release raises a cluster of any lower level to that one.
+NEXT_RELEASE = "1.5.0"  #: This release has the level above it.
 
 
 class Session:
@@ -37,23 +39,24 @@ class Session:
         self._last_fetched = 0  # The number of the last fetch that brought a ring.
         self._refreshing = False
 
-    async def run(self, call: Call[Response]) -> Response:
-        """Returns the response, or raises QuorateError."""
+    async def run(self, call: Call[Response], name_keys: Callable[[QuorateError], QuorateError] | None = None) -> Response:
+        """Returns the response, or raises QuorateError. That has the target's key, unless a call with several gives `name_keys`."""
         began = time.monotonic()
         target = call.target
         try:
             # A node ends the stream of a message that is too large, which would fail all the other calls on it.
             if len(call.encoded) > MAX_REQUEST_BYTES and call.operation not in TRANSACTIONS:
                 raise QuorateError("VALUE_TOO_LARGE", f"key and value have {len(call.encoded)} bytes; nodes take at most 1 MiB")
-            # A client whose calls are all refused here would never hear of an upgrade, so it asks again.
-            # The level is 0 until the first ring.
-            if self.state.ring.level < OLDEST_LEVEL:
-                await self.fetch_ring(target.deadline)
-                self._require_level()
+            if self.state.ring.level < OLDEST_LEVEL:  # The level is 0 until the first ring.
+                await self.require_level(OLDEST_LEVEL, "this SDK needs", target.deadline)
             if call.operation == "query" and not self.state.ring.has_separator(target.bucket):
                 await self.fetch_ring(target.deadline)  # The bucket was probably created since.
             response = await call.run(self._router)
         except QuorateError as error:
+            if name_keys:
+                named = name_keys(error)
+                self.report(call.operation, target, began, call.attempt_count, named)
+                raise named from None
             error.key = key_text(target.key)
             self.report(call.operation, target, began, call.attempt_count, error)
             raise
@@ -90,10 +93,14 @@ class Session:
                 self.state.ring = Ring(topology, self.state.client.seeds, self.state.client.datacenter)
                 self._last_fetched = self._fetches_begun
 
-    def _require_level(self) -> None:
-        if (level := self.state.ring.level) < OLDEST_LEVEL:
-            problem = f"the cluster has level {level}, and this SDK needs level {OLDEST_LEVEL}; nothing was sent"
-            raise QuorateError("NOT_BUILT", f"{problem}. Install Quorate {OLDEST_RELEASE} on all nodes, and run 'kvctl cluster upgrade'")
+    async def require_level(self, needed: int, who_needs: str, deadline: float) -> None:
+        """Raises NOT_BUILT below that level. A client whose calls are all refused here would never hear of an upgrade, so it asks again."""
+        if self.state.ring.level < needed:
+            await self.fetch_ring(deadline)
+        if (level := self.state.ring.level) < needed:
+            problem = f"the cluster has level {level}, and {who_needs} level {needed}; nothing was sent"
+            release = OLDEST_RELEASE if level < OLDEST_LEVEL else f"{NEXT_RELEASE} or later"
+            raise QuorateError("NOT_BUILT", f"{problem}. Install Quorate {release} on all nodes, and run 'kvctl cluster upgrade'")
 
     def _refresh_ring(self, announcing: Node | None) -> None:
         if self.state.ring.epoch and not self._refreshing and not self.state.client.closed:

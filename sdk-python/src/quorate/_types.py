@@ -30,6 +30,7 @@ UPDATE = Demand("an update", (BucketType.LINEARIZABLE, BucketType.SIBLINGS))
 _INSTEAD_OF_UPDATE = {BucketType.LATEST: "put", BucketType.COUNTER: "increment", BucketType.SET: "add and remove"}
 MEMBERS = Demand("listing members", (BucketType.SET,))
 LEASE = Demand("a lease", (BucketType.LINEARIZABLE,))
+TRANSACTION = Demand("a transaction", (BucketType.LINEARIZABLE,))
 
 
 async def read_for(demand: Demand, session: Session, get: Call[pb.GetResponse]) -> tuple[pb.GetResponse, BucketType]:

@@ -3,7 +3,6 @@
 import asyncio
 import dataclasses
 import enum
-import inspect
 import random
 import time
 from collections.abc import Callable
@@ -13,7 +12,7 @@ from . import _messages as pb
 from ._call import IDEMPOTENT, PERSISTENT, Retries, Target
 from ._codecs import COUNTER, Codec, Merged, T, decode, encode
 from ._errors import QuorateError, refused
-from ._options import Options
+from ._options import Options, refuse_awaitable
 from ._requests import delete_request, get_call, put_request
 from ._results import oldest_first
 from ._ring import BucketType
@@ -129,10 +128,7 @@ def _apply(change: Change[T], current: T | None) -> T | Deletion:
     value = change(current)
     if value is None:
         raise TypeError("the function of an update has returned None; return the new value, or quorate.DELETE")
-    if inspect.isawaitable(value):
-        if inspect.iscoroutine(value):
-            value.close()
-        raise TypeError("the function of an update must not be async; nothing was written; await what it needs before the update")
+    refuse_awaitable(value, "the function of an update must not be async; nothing was written; await what it needs before the update")
     return value
 
 

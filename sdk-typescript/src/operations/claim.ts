@@ -41,7 +41,7 @@ export class Claim {
   renewedAt = new Moment();
   readonly key: string;
   readonly name: string;
-  private readonly value: Buffer;
+  readonly value: Buffer;
   /** Is undefined unless the key had the value at the last answer. */
   private context: Uint8Array | undefined;
   /** A put that may still create the value, even after a release, has left then. */
@@ -51,7 +51,7 @@ export class Claim {
 
   constructor(
     private readonly store: Store,
-    private readonly origin: Scope,
+    readonly origin: Scope,
     readonly ttl: number,
     holder: string,
   ) {

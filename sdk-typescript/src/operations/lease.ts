@@ -35,6 +35,12 @@ export class HeldLease implements Lease {
     return !this.signal.aborted;
   }
 
+  /** What a transaction checks. Renewals do not change it. */
+  get stored(): { bucket: string; keyBytes: Buffer; value: Buffer } {
+    const { origin, value } = this.claim;
+    return { bucket: origin.bucket, keyBytes: origin.keyBytes, value };
+  }
+
   onLost(callback: (error: LeaseLostError) => void): void {
     if (typeof callback !== 'function') throw new TypeError('the callback must be a function');
     const report = () => {
@@ -47,9 +53,7 @@ export class HeldLease implements Lease {
 
   async renew(): Promise<void> {
     try {
-      if (this.held && !(await this.claim.extend(() => this.held)) && this.held) {
-        this.lose('its key was deleted or has another holder');
-      }
+      if (this.held && !(await this.claim.extend(() => this.held))) this.loseKey();
       this.renewalFailure = '';
     } catch (error) {
       this.renewalFailure = ` (${(error as Error).message})`;
@@ -73,6 +77,11 @@ export class HeldLease implements Lease {
     return this.release().catch((error: Error) => {
       warn(`${this.claim.name} was not released, and ends with its TTL at the latest: ${error.message}`);
     });
+  }
+
+  /** Ends the lease, because its key no longer holds its value. */
+  loseKey(): void {
+    if (this.held) this.lose('its key was deleted or has another holder');
   }
 
   private lose(cause: string): void {

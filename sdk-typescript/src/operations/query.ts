@@ -1,6 +1,6 @@
 import type { AnyCodec } from '../codecs.js';
 import { invalidRequest } from '../errors.js';
-import type { QueryRequest, ScanResponse_Entry } from '../generated/quorate/kv/v1/kv_service.js';
+import type { QueryRequest, QueryResponse, ScanResponse_Entry } from '../generated/quorate/kv/v1/kv_service.js';
 import { encodeKey, type Key } from '../key.js';
 import type { QueryOptions } from '../options.js';
 import { EMPTY } from '../protocol.js';
@@ -50,14 +50,29 @@ export class Query<T> {
     }
   }
 
-  private async readPage(behind: Uint8Array): Promise<void> {
+  /** Has the nodes count the keys, whatever the limit is. Those of version 1.4.0 list them all the same. */
+  async count(): Promise<number> {
+    let found = 0;
+    let after = this.after;
+    while (after) {
+      const { count, entries, resumeAfter } = await this.fetch(after, { countOnly: true, keysOnly: true });
+      found += Number(count) + entries.length;
+      after = resumeAfter.length > 0 ? resumeAfter : undefined;
+    }
+    return found;
+  }
+
+  private fetch(after: Uint8Array, form: { countOnly: boolean; keysOnly?: true }): Promise<QueryResponse> {
     const { timeout, pageSize = MAX_PAGE_SIZE } = this.options;
     const scope = { ...this.scope, deadline: this.store.session.deadlineAfter(timeout) };
-    const limit = Math.min(this.wanted, pageSize);
-    const { entries, resumeAfter: after } = await this.store.queryPage(scope, { ...this.range, after: behind, limit });
+    return this.store.queryPage(scope, { ...this.range, ...form, after, limit: Math.min(this.wanted, pageSize) });
+  }
+
+  private async readPage(behind: Uint8Array): Promise<void> {
+    const { entries, resumeAfter: after } = await this.fetch(behind, { countOnly: false });
     // A concurrent loop over the same query may have taken this page meanwhile.
     if (behind !== this.after) return;
-    if (this.options.splitsKeys) this.separator = this.store.session.ring.separator(scope.bucket);
+    if (this.options.splitsKeys) this.separator = this.store.session.ring.separator(this.scope.bucket);
     this.remaining = entries;
     this.wanted -= entries.length;
     // A page that covers only deleted keys is empty, and is not the end.

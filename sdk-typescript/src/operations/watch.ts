@@ -136,7 +136,7 @@ function existingRequest(filters: Filters, pageToken: Uint8Array): PageRequest<'
 function changesRequest(scope: Scope, filters: Filters, cursor: Uint8Array): PageRequest<'changes'> {
   const millisLeft = Math.max(0, scope.deadline - performance.now());
   const wait = cursor.length > 0 ? toDuration(Math.min(WAIT_MILLIS, millisLeft / 4)) : undefined;
-  return { kind: 'changes', message: { ...filters, cursor, wait } };
+  return { kind: 'changes', message: { ...filters, cursor, wait, withLocks: false } };
 }
 
 function hashRange(part: WatchOptions['part']): Pick<Filters, 'firstHash' | 'lastHash'> {

@@ -153,11 +153,13 @@ export interface QueryRequest {
   limit: number;
   keysOnly: boolean;
   options?: ReadOptions | undefined;
+  countOnly: boolean;
 }
 
 export interface QueryResponse {
   entries: ScanResponse_Entry[];
   resumeAfter: Uint8Array;
+  count: bigint;
 }
 
 export interface ChangesRequest {
@@ -167,6 +169,7 @@ export interface ChangesRequest {
   wait?: Duration | undefined;
   firstHash: Uint8Array;
   lastHash: Uint8Array;
+  withLocks: boolean;
 }
 
 export interface ChangesResponse {
@@ -239,12 +242,16 @@ export interface TransactWriteRequest_Action {
   key: Uint8Array;
   ifVersion?: bigint | undefined;
   ifPresent?: boolean | undefined;
+  ifValue?: Uint8Array | undefined;
   put?: Uint8Array | undefined;
   delete?: boolean | undefined;
   increment?: bigint | undefined;
   expireAfter?: Duration | undefined;
   expireTime?: Timestamp | undefined;
   keptExpiry?: KeptExpiry | undefined;
+  atLeast?: bigint | undefined;
+  atMost?: bigint | undefined;
+  keepTtl: boolean;
 }
 
 export interface TransactWriteResponse {
@@ -1859,6 +1866,7 @@ function createBaseQueryRequest(): QueryRequest {
     limit: 0,
     keysOnly: false,
     options: undefined,
+    countOnly: false,
   };
 }
 
@@ -1890,6 +1898,9 @@ export const QueryRequest: MessageFns<QueryRequest> = {
     }
     if (message.options !== undefined) {
       ReadOptions.encode(message.options, writer.uint32(74).fork()).join();
+    }
+    if (message.countOnly !== false) {
+      writer.uint32(80).bool(message.countOnly);
     }
     return writer;
   },
@@ -1979,6 +1990,14 @@ export const QueryRequest: MessageFns<QueryRequest> = {
             message.options = ReadOptions.decode(reader, reader.uint32());
             continue;
           }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.countOnly = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1993,7 +2012,7 @@ export const QueryRequest: MessageFns<QueryRequest> = {
 };
 
 function createBaseQueryResponse(): QueryResponse {
-  return { entries: [], resumeAfter: new Uint8Array(0) };
+  return { entries: [], resumeAfter: new Uint8Array(0), count: 0n };
 }
 
 export const QueryResponse: MessageFns<QueryResponse> = {
@@ -2003,6 +2022,12 @@ export const QueryResponse: MessageFns<QueryResponse> = {
     }
     if (message.resumeAfter.length !== 0) {
       writer.uint32(18).bytes(message.resumeAfter);
+    }
+    if (message.count !== 0n) {
+      if (BigInt.asUintN(64, message.count) !== message.count) {
+        throw new globalThis.Error("value provided for field message.count of type uint64 too large");
+      }
+      writer.uint32(24).uint64(message.count);
     }
     return writer;
   },
@@ -2036,6 +2061,14 @@ export const QueryResponse: MessageFns<QueryResponse> = {
             message.resumeAfter = reader.bytes();
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.count = reader.uint64() as bigint;
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2057,6 +2090,7 @@ function createBaseChangesRequest(): ChangesRequest {
     wait: undefined,
     firstHash: new Uint8Array(0),
     lastHash: new Uint8Array(0),
+    withLocks: false,
   };
 }
 
@@ -2079,6 +2113,9 @@ export const ChangesRequest: MessageFns<ChangesRequest> = {
     }
     if (message.lastHash.length !== 0) {
       writer.uint32(50).bytes(message.lastHash);
+    }
+    if (message.withLocks !== false) {
+      writer.uint32(56).bool(message.withLocks);
     }
     return writer;
   },
@@ -2142,6 +2179,14 @@ export const ChangesRequest: MessageFns<ChangesRequest> = {
             }
 
             message.lastHash = reader.bytes();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.withLocks = reader.bool();
             continue;
           }
         }
@@ -2943,12 +2988,16 @@ function createBaseTransactWriteRequest_Action(): TransactWriteRequest_Action {
     key: new Uint8Array(0),
     ifVersion: undefined,
     ifPresent: undefined,
+    ifValue: undefined,
     put: undefined,
     delete: undefined,
     increment: undefined,
     expireAfter: undefined,
     expireTime: undefined,
     keptExpiry: undefined,
+    atLeast: undefined,
+    atMost: undefined,
+    keepTtl: false,
   };
 }
 
@@ -2968,6 +3017,9 @@ export const TransactWriteRequest_Action: MessageFns<TransactWriteRequest_Action
     }
     if (message.ifPresent !== undefined) {
       writer.uint32(32).bool(message.ifPresent);
+    }
+    if (message.ifValue !== undefined) {
+      writer.uint32(90).bytes(message.ifValue);
     }
     if (message.put !== undefined) {
       writer.uint32(42).bytes(message.put);
@@ -2989,6 +3041,21 @@ export const TransactWriteRequest_Action: MessageFns<TransactWriteRequest_Action
     }
     if (message.keptExpiry !== undefined) {
       KeptExpiry.encode(message.keptExpiry, writer.uint32(82).fork()).join();
+    }
+    if (message.atLeast !== undefined) {
+      if (BigInt.asIntN(64, message.atLeast) !== message.atLeast) {
+        throw new globalThis.Error("value provided for field message.atLeast of type sint64 too large");
+      }
+      writer.uint32(96).sint64(message.atLeast);
+    }
+    if (message.atMost !== undefined) {
+      if (BigInt.asIntN(64, message.atMost) !== message.atMost) {
+        throw new globalThis.Error("value provided for field message.atMost of type sint64 too large");
+      }
+      writer.uint32(104).sint64(message.atMost);
+    }
+    if (message.keepTtl !== false) {
+      writer.uint32(112).bool(message.keepTtl);
     }
     return writer;
   },
@@ -3038,6 +3105,14 @@ export const TransactWriteRequest_Action: MessageFns<TransactWriteRequest_Action
             message.ifPresent = reader.bool();
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.ifValue = reader.bytes();
+            continue;
+          }
           case 5: {
             if (tag !== 42) {
               break;
@@ -3084,6 +3159,30 @@ export const TransactWriteRequest_Action: MessageFns<TransactWriteRequest_Action
             }
 
             message.keptExpiry = KeptExpiry.decode(reader, reader.uint32());
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.atLeast = reader.sint64() as bigint;
+            continue;
+          }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.atMost = reader.sint64() as bigint;
+            continue;
+          }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.keepTtl = reader.bool();
             continue;
           }
         }

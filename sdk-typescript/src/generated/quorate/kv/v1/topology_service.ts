@@ -56,6 +56,7 @@ export interface GetTopologyResponse {
   topology?: Topology | undefined;
   limits?: Limits | undefined;
   time?: Timestamp | undefined;
+  admin: boolean;
 }
 
 function createBaseTopology(): Topology {
@@ -627,7 +628,7 @@ export const Limits: MessageFns<Limits> = {
 };
 
 function createBaseGetTopologyResponse(): GetTopologyResponse {
-  return { topology: undefined, limits: undefined, time: undefined };
+  return { topology: undefined, limits: undefined, time: undefined, admin: false };
 }
 
 export const GetTopologyResponse: MessageFns<GetTopologyResponse> = {
@@ -640,6 +641,9 @@ export const GetTopologyResponse: MessageFns<GetTopologyResponse> = {
     }
     if (message.time !== undefined) {
       Timestamp.encode(message.time, writer.uint32(26).fork()).join();
+    }
+    if (message.admin !== false) {
+      writer.uint32(32).bool(message.admin);
     }
     return writer;
   },
@@ -679,6 +683,14 @@ export const GetTopologyResponse: MessageFns<GetTopologyResponse> = {
             }
 
             message.time = Timestamp.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.admin = reader.bool();
             continue;
           }
         }
