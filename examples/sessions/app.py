@@ -9,7 +9,7 @@ from flask import Flask, abort, redirect, render_template, request
 from werkzeug import Response
 from werkzeug.exceptions import HTTPException
 
-from orders import MAX_ITEMS, Orders
+from orders import Orders
 from sessions import Sessions
 
 COOKIE = "session"
@@ -61,10 +61,7 @@ def empty_cart() -> Response:
 @app.post("/checkout")
 def checkout() -> Response:
     session, user = require_login()
-    items = sessions.cart(session)
-    if len(items) > MAX_ITEMS:
-        abort(413, f"An order has at most {MAX_ITEMS} items. Nothing was ordered.")
-    if items:
+    if items := sessions.cart(session):
         sessions.remove_items(session, orders.place(field("order"), user, items))
     return redirect("/", 303)
 

@@ -1,7 +1,7 @@
 // Command linearizability records what concurrent clients see through plain gRPC stubs, or through go-redis and gateways, and checks each
 // key's history with Porcupine.
 //
-// With -writes, the clients make transactions on groups of keys instead, and each group's history is checked.
+// With -transactions, the clients make transactions on groups of keys instead, and each group's history is checked.
 //
 // It shares no code with the nodes or the SDKs. A test drives it with one line of JSON for each step, and gets one line back.
 // The step {"endpoints": [...]} names the nodes or gateways to use, {"rate": 100} changes the pace, {"reuseAfterSeconds": 600} has the
@@ -14,6 +14,7 @@ import (
 	"flag"
 	"log"
 	"os"
+	"slices"
 	"time"
 )
 
@@ -44,8 +45,12 @@ func main() {
 	flag.StringVar(&load.prefix, "prefix", "key-", "begins all keys, which must not exist yet")
 	flag.Uint64Var(&load.seed, "seed", 1, "chooses the operations")
 	flag.IntVar(&load.rate, "rate", 1000, "the most operations a second")
-	writes := flag.String("writes", "", "make transactions, and write them with TransactWrite, or with MultiWrite, which is not atomic")
+	inTransactions := flag.Bool("transactions", false, "make transactions")
+	planted := flag.String("mistake", "", "imitate a part of the transactions wrongly: MultiWrite, CheckOnce or ReadOnce")
 	flag.Parse()
+	if !slices.Contains([]mistake{noMistake, inBatches, checksOnce, readsOnce}, mistake(*planted)) {
+		log.Fatalf("-mistake must be MultiWrite, CheckOnce or ReadOnce, not %q", *planted)
+	}
 
 	var cluster store = newGateways()
 	if !*throughGateways {
@@ -55,8 +60,8 @@ func main() {
 		}
 	}
 	var clients runner = &plainRunner{&load, cluster}
-	if *writes != "" {
-		clients = newTransactions(cluster, &load, *writes == "MultiWrite")
+	if *inTransactions {
+		clients = newTransactions(cluster, &load, mistake(*planted))
 	}
 	clients.start()
 	steps, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)

@@ -100,6 +100,9 @@ type verdict struct {
 	Example      string `json:"example"`
 	// Done counts the operations that succeeded, since a cluster that refuses all writes would be linearizable too.
 	Done map[kind]int `json:"done"`
+	// Failed counts the conditions that refusals of transactions have listed, and SeveralFailed the lists with more than one.
+	Failed        map[conditionName]int `json:"failed,omitempty"`
+	SeveralFailed int                   `json:"severalFailed"`
 	// Unversioned counts the values that were read or written without a version.
 	Unversioned int `json:"unversioned"`
 }

@@ -1,13 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"log"
 	"math/rand/v2"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
@@ -27,10 +28,10 @@ const (
 type transactionClient struct {
 	nodes          *cluster
 	bucket, prefix string
-	batches        bool
+	mistake        mistake
 	random         *rand.Rand
-	// seen has the answers of its last audit, by action.
-	seen []*kv.GetResponse
+	// seen has the answers of its last reads, by key.
+	seen [keysPerGroup]*kv.GetResponse
 }
 
 func (c *transactionClient) perform(in transaction) transactionResult {
@@ -49,9 +50,9 @@ func (c *transactionClient) perform(in transaction) transactionResult {
 		switch {
 		case out.outcome == done || out.outcome == refused:
 			return out
-		case out.outcome == unknown && in.kind != get && in.kind != audit:
+		case out.outcome == unknown && in.writes():
 			result = out
-			if c.batches {
+			if c.mistake != noMistake {
 				return result
 			}
 		}
@@ -66,25 +67,33 @@ func (c *transactionClient) key(each action) []byte {
 func (c *transactionClient) attempt(ctx context.Context, stub kv.KvServiceClient, in transaction, id []byte) transactionResult {
 	switch {
 	case in.kind == get:
-		answer, err := stub.Get(ctx, &kv.GetRequest{Bucket: c.bucket, Key: c.key(in.actions[0])})
-		return readResult(err, answer)
+		return c.get(ctx, stub, in.actions[0])
+	case in.kind == audit && c.mistake == readsOnce:
+		return c.readOnce(ctx, stub, in.actions)
 	case in.kind == audit:
 		request := &kv.TransactGetRequest{}
 		for _, each := range in.actions {
 			request.Items = append(request.Items, &kv.TransactGetRequest_Item{Bucket: c.bucket, Key: c.key(each)})
 		}
 		answer, err := stub.TransactGet(ctx, request)
-		c.seen = answer.GetResponses()
-		return readResult(err, c.seen...)
-	case c.batches:
-		return c.multiWrite(ctx, stub, in)
+		return c.readResult(err, in.actions, answer.GetResponses()...)
+	case c.mistake == inBatches:
+		return c.multiWrite(ctx, stub, in.actions)
+	case c.mistake == checksOnce:
+		return c.checkOnce(ctx, stub, in.actions, id)
 	}
-	return c.transactWrite(ctx, stub, in, id)
+	return c.transactWrite(ctx, stub, in.actions, id)
 }
 
-func readResult(err error, answers ...*kv.GetResponse) transactionResult {
+func (c *transactionClient) get(ctx context.Context, stub kv.KvServiceClient, read action) transactionResult {
+	answer, err := stub.Get(ctx, &kv.GetRequest{Bucket: c.bucket, Key: c.key(read)})
+	return c.readResult(err, []action{read}, answer)
+}
+
+func (c *transactionClient) readResult(err error, reads []action, answers ...*kv.GetResponse) transactionResult {
 	result := transactionResult{outcome: outcomeOf(err), values: make([]string, len(answers))}
 	for index, answer := range answers {
+		c.seen[reads[index].key] = answer
 		for _, sibling := range answer.GetSiblings() {
 			result.values[index] = string(sibling.GetValue())
 		}
@@ -92,19 +101,10 @@ func readResult(err error, answers ...*kv.GetResponse) transactionResult {
 	return result
 }
 
-func (c *transactionClient) transactWrite(ctx context.Context, stub kv.KvServiceClient, in transaction, id []byte) transactionResult {
+func (c *transactionClient) transactWrite(ctx context.Context, stub kv.KvServiceClient, actions []action, id []byte) transactionResult {
 	request := &kv.TransactWriteRequest{RequestId: id}
-	for index, each := range in.actions {
-		wire := &kv.TransactWriteRequest_Action{Bucket: c.bucket, Key: c.key(each)}
-		wire.Change = &kv.TransactWriteRequest_Action_Increment{Increment: each.amount}
-		if in.kind == appended {
-			condition := &kv.TransactWriteRequest_Action_IfVersion{}
-			for _, sibling := range c.seen[index].GetSiblings() {
-				condition.IfVersion = sibling.GetVersion()
-			}
-			wire.Condition, wire.Change = condition, &kv.TransactWriteRequest_Action_Put{Put: []byte(each.value)}
-		}
-		request.Actions = append(request.Actions, wire)
+	for _, each := range actions {
+		request.Actions = append(request.Actions, c.wire(each))
 	}
 	answer, err := stub.TransactWrite(ctx, request)
 	result := transactionResult{outcome: outcomeOf(err)}
@@ -113,45 +113,55 @@ func (c *transactionClient) transactWrite(ctx context.Context, stub kv.KvService
 	}
 	for _, detail := range status.Convert(err).Details() {
 		if info, ok := detail.(*errdetails.ErrorInfo); ok && result.outcome == refused {
-			if result.refused, err = strconv.Atoi(info.GetMetadata()["action"]); err != nil {
-				log.Fatalf("a failed condition names no action: %v", info)
+			if result.failed, err = failuresIn(info.GetMetadata(), len(actions)); err != nil {
+				log.Fatal(err)
 			}
 		}
 	}
 	return result
 }
 
-// multiWrite makes the same changes under the same conditions, each by itself.
-func (c *transactionClient) multiWrite(ctx context.Context, stub kv.KvServiceClient, in transaction) transactionResult {
-	request := &kv.MultiWriteRequest{}
-	for index, each := range in.actions {
-		write := &kv.MultiWriteRequest_Write{}
-		write.Op = &kv.MultiWriteRequest_Write_Increment{Increment: &kv.IncrementRequest{Bucket: c.bucket, Key: c.key(each), Amount: each.amount}}
-		if in.kind == appended {
-			put := &kv.PutRequest{Bucket: c.bucket, Key: c.key(each), Value: []byte(each.value), Options: &kv.WriteOptions{IfAbsent: true}}
-			if each.expected != "" {
-				put.Context, put.Options = c.seen[index].GetContext(), &kv.WriteOptions{IfCurrent: true}
+func (c *transactionClient) wire(each action) *kv.TransactWriteRequest_Action {
+	wire := &kv.TransactWriteRequest_Action{Bucket: c.bucket, Key: c.key(each)}
+	switch each.condition {
+	case ifAbsent:
+		wire.Condition = &kv.TransactWriteRequest_Action_IfVersion{}
+	case ifVersion:
+		wire.Condition = &kv.TransactWriteRequest_Action_IfVersion{IfVersion: c.seen[each.key].GetSiblings()[0].GetVersion()}
+	case ifPresent:
+		wire.Condition = &kv.TransactWriteRequest_Action_IfPresent{IfPresent: true}
+	case ifValue:
+		wire.Condition = &kv.TransactWriteRequest_Action_IfValue{IfValue: []byte(each.expected)}
+	}
+	switch each.change {
+	case put:
+		wire.Change = &kv.TransactWriteRequest_Action_Put{Put: []byte(each.value)}
+	case remove:
+		wire.Change = &kv.TransactWriteRequest_Action_Delete{Delete: true}
+	case increment:
+		wire.Change = &kv.TransactWriteRequest_Action_Increment{Increment: each.amount}
+	}
+	if each.limit != 0 {
+		wire.AtLeast, wire.AtMost = new(-each.limit), new(each.limit)
+	}
+	return wire
+}
+
+// failuresIn reads a list such as "if_version:0,3 at_least:2", whose lowest index the other details must describe.
+func failuresIn(details map[string]string, actions int) (failed []failure, err error) {
+	for group := range strings.FieldsSeq(details["failed"]) {
+		name, indexes, _ := strings.Cut(group, ":")
+		for digits := range strings.SplitSeq(indexes, ",") {
+			index, err := strconv.Atoi(digits)
+			if err != nil || index < 0 || index >= actions || name == "" {
+				return nil, fmt.Errorf("a refusal of %d actions has a wrong list: %v", actions, details)
 			}
-			write.Op = &kv.MultiWriteRequest_Write_Put{Put: put}
-		}
-		request.Writes = append(request.Writes, write)
-	}
-	result := transactionResult{outcome: done, values: make([]string, len(in.actions))}
-	stream, err := stub.MultiWrite(ctx, request)
-	for err == nil {
-		var answer *kv.MultiWriteResponse
-		if answer, err = stream.Recv(); err != nil {
-			break
-		}
-		result.values[answer.GetIndex()] = strconv.FormatInt(answer.GetIncrement().GetValue(), 10)
-		if failure := outcomeOf(status.ErrorProto(answer.GetError())); failure == refused {
-			result.outcome, result.refused = refused, int(answer.GetIndex())
-		} else if failure != done {
-			return transactionResult{outcome: unknown}
+			failed = append(failed, failure{index, conditionName(name)})
 		}
 	}
-	if !errors.Is(err, io.EOF) {
-		return transactionResult{outcome: unknown}
+	slices.SortFunc(failed, func(a, b failure) int { return cmp.Compare(a.index, b.index) })
+	if len(failed) == 0 || details["action"] != strconv.Itoa(failed[0].index) || details["condition"] != string(failed[0].condition) {
+		return nil, fmt.Errorf("a refusal does not describe the first action of its list: %v", details)
 	}
-	return result
+	return failed, nil
 }

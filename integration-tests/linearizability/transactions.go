@@ -21,8 +21,9 @@ const (
 type transactions struct {
 	nodes    *cluster
 	settings *workload
-	batches  bool
-	pace     *time.Ticker
+	mistake  mistake
+	// paces has one ticker for each client. They tick together, so that the calls on a group overlap at any rate.
+	paces    []*time.Ticker
 	began    time.Time
 	stopping chan struct{}
 	running  sync.WaitGroup
@@ -35,16 +36,16 @@ type transactions struct {
 	answered, unknown int64
 }
 
-func newTransactions(nodes store, settings *workload, batches bool) *transactions {
+func newTransactions(nodes store, settings *workload, planted mistake) *transactions {
 	return &transactions{
-		nodes: nodes.(*cluster), settings: settings, batches: batches, began: time.Now(),
-		pace: time.NewTicker(timePerTransaction(settings.rate)), stopping: make(chan struct{}),
-		groups: make([][]porcupine.Operation, 2), current: map[kind]int{transfer: 0, appended: 1},
+		nodes: nodes.(*cluster), settings: settings, mistake: planted, began: time.Now(),
+		stopping: make(chan struct{}),
+		groups:   make([][]porcupine.Operation, 2), current: map[kind]int{transfer: 0, appended: 1},
 	}
 }
 
-func timePerTransaction(rate int) time.Duration {
-	return transactionWeight * time.Second / time.Duration(rate)
+func timePerTurn(rate int) time.Duration {
+	return 2 * clientsPerGroup * transactionWeight * time.Second / time.Duration(rate)
 }
 
 func (t *transactions) start() {
@@ -52,42 +53,26 @@ func (t *transactions) start() {
 	for number := range t.lastCommits {
 		t.lastCommits[number] = t.began
 		c := &transactionClient{
-			nodes: t.nodes, bucket: t.settings.bucket, batches: t.batches,
+			nodes: t.nodes, bucket: t.settings.bucket, mistake: t.mistake,
 			random: rand.New(rand.NewPCG(t.settings.seed, uint64(number))),
 		}
-		t.running.Go(func() { t.serve(c, number, []kind{transfer, appended}[number%2]) })
+		pace := time.NewTicker(timePerTurn(t.settings.rate))
+		t.paces = append(t.paces, pace)
+		t.running.Go(func() { t.serve(c, number, pace, []kind{transfer, appended}[number%2]) })
 	}
 }
 
-func (t *transactions) serve(c *transactionClient, number int, writes kind) {
+func (t *transactions) serve(c *transactionClient, number int, pace *time.Ticker, writes kind) {
 	for {
 		select {
 		case <-t.stopping:
 			return
-		case <-t.pace.C:
+		case <-pace.C:
 		}
 		group := t.groupFor(writes)
 		c.prefix = fmt.Sprintf("%s%d-", t.settings.prefix, group)
 		call := func(in transaction) transactionResult { return t.record(number, group, in, c.perform) }
-		keys := c.random.Perm(keysPerGroup)
-		switch dice := c.random.IntN(10); {
-		case dice < 2:
-			call(transaction{get, []action{{key: keys[0]}}})
-		case dice < 5:
-			call(transaction{audit, []action{{key: keys[0]}, {key: keys[1]}, {key: keys[2]}, {key: keys[3]}}})
-		case writes == transfer:
-			amount := 1 + c.random.Int64N(1<<40)
-			call(transaction{transfer, []action{{key: keys[0], amount: -amount}, {key: keys[1], amount: amount}}})
-		default:
-			lists := []action{{key: keys[0]}, {key: keys[1]}}
-			if seen := call(transaction{audit, lists}); seen.outcome == done {
-				item := fmt.Sprintf("%x,", c.random.Uint32())
-				call(transaction{appended, []action{
-					{key: keys[0], expected: seen.values[0], value: seen.values[0] + item},
-					{key: keys[1], expected: seen.values[1], value: seen.values[1] + item},
-				}})
-			}
-		}
+		script{c.random, c.random.Perm(keysPerGroup), call, t.mistake == inBatches}.play(writes)
 	}
 }
 
@@ -119,7 +104,7 @@ func (t *transactions) record(client, group int, in transaction, perform func(tr
 	default:
 		t.answered += transactionWeight
 	}
-	if out.outcome == done && (in.kind == transfer || in.kind == appended) {
+	if out.outcome == done && in.writes() {
 		t.lastCommits[client] = t.began.Add(began)
 	}
 	t.groups[group] = append(t.groups[group], porcupine.Operation{ClientId: client, Input: in, Output: out, Call: int64(began), Return: int64(ended)})
@@ -134,7 +119,9 @@ func (t *transactions) perform(next step) progress {
 		t.running.Wait()
 		found = checkGroups(t.groups)
 	} else if next.Rate > 0 {
-		t.pace.Reset(timePerTransaction(next.Rate))
+		for _, pace := range t.paces {
+			pace.Reset(timePerTurn(next.Rate))
+		}
 	}
 	t.mutex.Lock()
 	defer t.mutex.Unlock()

@@ -8,9 +8,10 @@ import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
-from typing import TypeVar
+from typing import Any, TypeVar
 from unittest import mock
 
+import quorate
 import recipes
 
 T = TypeVar("T")
@@ -58,10 +59,15 @@ class RecipesTest(unittest.TestCase):
     def test_a_write_between_the_read_and_the_delete_of_a_take_is_noticed(self) -> None:
         def take_beside(write: Callable[[], object]) -> str | None:
             recipes.atomic.put("ticket", "old")
-            stale = [recipes.atomic.read("ticket")]
-            write()
-            read = recipes.atomic.read
-            with mock.patch.object(type(recipes.atomic), "read", side_effect=lambda key: stale.pop() if stale else read(key)):
+            writes, get = [write], quorate.Tx.get
+
+            def get_and_write(*arguments: Any) -> object:
+                value = get(*arguments)
+                if writes:
+                    writes.pop()()
+                return value
+
+            with mock.patch.object(quorate.Tx, "get", get_and_write):
                 return recipes.take("ticket")
 
         self.assertEqual(take_beside(lambda: recipes.atomic.put("ticket", "")), "")
@@ -144,8 +150,8 @@ class RecipesTest(unittest.TestCase):
             recipes.nightly(lambda: "new")
             return "stale"
 
-        self.assertRaises(PermissionError, recipes.nightly, stall)
-        self.assertEqual((recipes.reports.get("report") or {})["text"], "new")
+        self.assertRaises(quorate.LeaseLostError, recipes.nightly, stall)
+        self.assertEqual(recipes.atomic.get("report"), "new")
 
     def test_every_view_counts(self) -> None:
         self.assertEqual(recipes.views_of("home"), 0)
@@ -216,11 +222,25 @@ class RecipesTest(unittest.TestCase):
 
 class TransactionsTest(unittest.TestCase):
     def test_of_those_who_want_one_address_only_one_becomes_a_user(self) -> None:
-        registered = at_once(6, lambda number: recipes.register(f"user {number}", "Ann", "ann@example.com"))
+        registered = at_once(6, lambda number: recipes.register(str(number), "Ann", "ann@example.com"))
         self.assertEqual(sum(registered), 1)
-        winner = f"user {registered.index(True)}"
-        self.assertEqual(recipes.emails.get("ann@example.com"), winner)
-        self.assertEqual(recipes.users.get_many(f"user {number}" for number in range(6)), {winner: "Ann"})
+        winner = registered.index(True)
+        self.assertEqual(recipes.emails.get("ann@example.com"), str(winner))
+        self.assertEqual(recipes.users.get_many(map(str, range(6))), {str(winner): "Ann"})
+        self.assertEqual([recipes.register(str(number), "Ann", "ann@example.com") for number in range(6)], registered)
+
+    def test_concurrent_and_repeated_orders_sell_only_the_stock_and_each_has_one_mail(self) -> None:
+        recipes.shop.put_many({"stock/book": 7, "stock/pen": 100})
+        short = at_once(10, lambda number: recipes.place_order(str(number % 5), {"pen": 1, "book": 2}))
+        self.assertEqual((sorted(short[:5]), short[5:]), ([[]] * 3 + [["stock/book"]] * 2, short[:5]))
+        self.assertEqual(recipes.place_order("large", {"book": 2, "pen": 1, "lamp": 1}), ["stock/book", "stock/lamp"])
+        self.assertEqual(recipes.shop.get_many(["stock/book", "stock/pen", "order/large"]), {"stock/book": 1, "stock/pen": 97})
+
+        self.assertRaises(OSError, recipes.send_mails, mock.Mock(side_effect=OSError))
+        mails: list[str] = []
+        recipes.send_mails(mails.append)
+        recipes.send_mails(mails.append)
+        self.assertEqual(mails, [f"Order {number} is on its way" for number in range(5) if not short[number]])
 
     def test_concurrent_and_repeated_transfers_overdraw_no_account(self) -> None:
         recipes.accounts.put_many({"alice": 30, "bob": 0})
@@ -230,8 +250,15 @@ class TransactionsTest(unittest.TestCase):
 
     def test_a_transfer_to_an_unknown_account_takes_nothing(self) -> None:
         recipes.accounts.put("carol", 5)
-        self.assertRaises(KeyError, recipes.transfer, "lost", "carol", "nobody", 5)
+        self.assertRaisesRegex(quorate.QuorateError, "'nobody'", recipes.transfer, "lost", "carol", "nobody", 5)
         self.assertEqual(recipes.balances("carol", "nobody"), [5, None])
+
+    def test_a_journal_takes_a_thousand_events_at_once_and_may_lose_its_oldest(self) -> None:
+        events = [str(number) for number in range(1000)]
+        self.assertEqual(recipes.replay("long"), [])
+        self.assertTrue(recipes.append("long", 0, events))
+        recipes.journals.partition("long").delete_before(2)
+        self.assertEqual(recipes.replay("long"), events[2:])
 
     def test_readers_of_a_journal_see_whole_batches_without_gaps(self) -> None:
         def use(number: int) -> list[str]:

@@ -211,7 +211,7 @@ final class BucketTypesIT {
             assertThat(cluster.kvctl("bucket", "ls").out()).containsPattern("restored-" + type + " .* " + type);
         }
         assertThat(bucket("restored-linearizable").get("saved").version()).isGreaterThan(laterVersion);
-        assertThat(Path.of(backup, "backup.json")).content().contains("quorate.backup.v2");
+        assertThat(Path.of(backup, "backup.json")).content().contains("quorate.backup.v5");
 
         assertRefused(
                 cluster.kvctl("backup", "restore", backup, "--bucket", "linearizable", "--as", "made-by-hand"),

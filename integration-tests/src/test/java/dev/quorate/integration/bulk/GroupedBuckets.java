@@ -80,6 +80,7 @@ record GroupedBuckets(Cluster cluster, Path folder) {
                     .containsExactly("3 keys deleted");
 
             assertThat(lines("query g1/ --reverse --after g1/5 -b " + bucket)).containsExactly("g1/4\t7", "g1/0\t7");
+            assertThat(lines("query g1/ --count -b " + bucket)).containsExactly("3");
             assertThat(lines("del --prefix g0/ --yes -b " + bucket)).containsExactly("6 keys deleted");
         }
         Complaints.assertComplains(kvctl("query g1 -b grouped-latest"), 2, "separator");

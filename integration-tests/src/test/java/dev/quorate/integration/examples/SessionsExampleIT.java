@@ -138,7 +138,7 @@ final class SessionsExampleIT {
                         .succeeds(cluster.seeds(), "scan", "--bucket", "orders")
                         .out()
                         .lines())
-                .containsExactlyInAnyOrder("order/buyer/1\t[\"item0\", \"item1\"]", "sold/item0\t1", "sold/item1\t1");
+                .containsExactlyInAnyOrder("order/buyer/1\t[\"item0\",\"item1\"]", "sold/item0\t1", "sold/item1\t1");
     }
 
     private static List<Shopper> shopThroughACrash(Cluster cluster, SessionsShop shop) throws Exception {

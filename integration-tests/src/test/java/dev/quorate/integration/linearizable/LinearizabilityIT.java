@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -91,29 +92,40 @@ final class LinearizabilityIT {
 
     /** A bank and lists, with one faulty node at a time. Each phase lasts until every client has committed in it. */
     @Test
-    void transactionsAreStrictlySerializableAndKnownUnderFaultsUnlikeBatches() throws Exception {
+    void transactionsAreStrictlySerializableAndKnownUnderFaultsUnlikeTheirImitations() throws Exception {
         checker = Porcupine.build();
         System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
         try (Cluster prepared = Cluster.prepare(folder, plan())) {
             start(prepared);
 
-            JsonObject verdict = verdictOn("transactions", "linearizable", "-writes TransactWrite", () -> {
+            JsonObject verdict = verdictOn("transactions", "linearizable", "-transactions", () -> {
                 limp();
                 kill(false);
                 pause();
                 kill(true);
                 joinReplaceAndLeave();
             });
-            Porcupine.assertLinearizable(verdict, "get", "audit", "transfer", "append");
+            Porcupine.assertLinearizable(verdict, "get", "audit", "check", "transfer", "append", "transact");
+            assertThat(verdict.getAsJsonObject("failed").keySet())
+                    .as("conditions that refusals have listed")
+                    .containsOnly("if_absent", "if_version", "if_present", "if_value", "at_least", "at_most");
+            assertThat(verdict.get("severalFailed").getAsInt())
+                    .as("refusals that list several actions")
+                    .isPositive();
             assertThat(verdict.get("unknown").getAsInt())
                     .as("transactions with an unknown outcome")
                     .isZero();
 
-            JsonObject ofBatches = verdictOn(
-                    "batches", "linearizable", "-writes MultiWrite", () -> goOn("no fault", 4 * OPERATIONS_PER_FAULT));
-            assertThat(ofBatches.get("violated").getAsInt())
-                    .as("violated groups of keys with MultiWrite")
-                    .isPositive();
+            for (String mistake : List.of("MultiWrite", "CheckOnce", "ReadOnce")) {
+                JsonObject ofImitation = verdictOn(
+                        mistake.toLowerCase(Locale.ROOT),
+                        "linearizable",
+                        "-transactions -mistake " + mistake,
+                        () -> goOn("no fault", 8 * OPERATIONS_PER_FAULT));
+                assertThat(ofImitation.get("violated").getAsInt())
+                        .as("violated groups of keys with " + mistake)
+                        .isPositive();
+            }
         }
     }
 

@@ -56,7 +56,11 @@ final class FormerSdksIT {
     Stream<DynamicTest> thePreviousProgramsWorkWithTheseSdks() throws Exception {
         FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("programs"));
         SdkDrivers drivers = new SdkDrivers().add(SdkDrivers.FORMER_PROGRAM, former::program);
-        return SituationTests.of(former.situations().stream().filter(Situation::isQuickAndDirect), drivers, nodes);
+        // An empty transaction was an error, and succeeds now.
+        Stream<Situation> situations = former.situations().stream()
+                .filter(Situation::isQuickAndDirect)
+                .map(situation -> situation.withoutSteps("{actions: []}"));
+        return SituationTests.of(situations, drivers, nodes);
     }
 
     /** Each SDK adds to a key that transactions change all the time, together with its twin. */

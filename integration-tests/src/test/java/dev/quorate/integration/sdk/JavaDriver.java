@@ -214,14 +214,18 @@ final class JavaDriver implements SdkDriver {
             // The other SDKs refuse such settings when they connect.
             result = Map.of("error", QuorateException.Reason.CONNECT_FAILED, "message", unusable.toString());
         } catch (QuorateException failure) {
-            result = Map.of(
-                    "error", failure.reason(),
-                    "unknown", failure.outcomeUnknown(),
-                    "retryable", failure.retryable(),
-                    "details", failure.details(),
-                    "message", String.valueOf(failure.getMessage()));
+            result = describe(failure);
         }
         return GSON.toJsonTree(result).getAsJsonObject();
+    }
+
+    static Map<String, ?> describe(QuorateException failure) {
+        return Map.of(
+                "error", failure.reason(),
+                "unknown", failure.outcomeUnknown(),
+                "retryable", failure.retryable(),
+                "details", failure.details(),
+                "message", String.valueOf(failure.getMessage()));
     }
 
     private Map<String, ?> perform(Step step) {
@@ -232,8 +236,8 @@ final class JavaDriver implements SdkDriver {
         return switch (step.text("op")) {
             case "connect" -> connect(step);
             case "race" -> race(step);
-            case "transact" -> JavaTransactionSteps.commit(step, client(client));
-            case "transactGet" -> JavaTransactionSteps.get(step, client(client));
+            case "transact", "transactGet", "transactFunction" ->
+                new JavaTransactionSteps(step, client(client), key -> leases.get(List.of(client, key))).perform();
             case "lease", "held", "renew", "release" -> lease(step);
             case "page" -> page(step);
             case "heard" -> listeners.get(client).heard();

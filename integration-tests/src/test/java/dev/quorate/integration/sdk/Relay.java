@@ -180,7 +180,7 @@ final class Relay implements AutoCloseable {
         beforeLoss.run();
     }
 
-    /** Topologies have this level from now on. Below the oldest one they are an epoch behind, since an upgrade changes the ring. */
+    /** Topologies have this level from now on. They are an epoch behind for each level below the latest, since an upgrade changes the ring. */
     synchronized void pretendLevel(int pretended) {
         level = pretended;
     }
@@ -207,8 +207,7 @@ final class Relay implements AutoCloseable {
 
     /** The epoch that clients learn in place of this one. */
     synchronized long shownEpoch(long epoch) {
-        boolean behind = !unlisted.isEmpty() || (level != null && level < Feature.OLDEST_LEVEL);
-        return behind ? epoch - 1 : epoch;
+        return epoch - (unlisted.isEmpty() ? 0 : 1) - (level == null ? 0 : Feature.LATEST_LEVEL - level);
     }
 
     synchronized void stepBegins() {

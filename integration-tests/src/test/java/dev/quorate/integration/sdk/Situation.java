@@ -123,6 +123,12 @@ record Situation(String name, List<Line> lines) {
         return lines.stream().anyMatch(line -> THOUSANDS.matcher(line.text()).find());
     }
 
+    Situation withoutSteps(String containing) {
+        return new Situation(
+                name,
+                lines.stream().filter(line -> !line.text().contains(containing)).toList());
+    }
+
     boolean has(String op) {
         return lines.stream().anyMatch(line -> line.op().equals(op));
     }

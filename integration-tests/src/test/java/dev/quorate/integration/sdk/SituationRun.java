@@ -428,15 +428,15 @@ final class SituationRun implements AutoCloseable {
 
     /** Keeps what later steps may refer to, and lifts the details of a transaction's failure into the result. */
     private void remember(JsonObject result) {
-        for (String detail : List.of("action", "condition")) {
+        for (String detail : List.of("action", "condition", "number", "first_outcome", "lease")) {
             if (result.has("details")
                     && result.get("details").isJsonObject()
                     && result.getAsJsonObject("details").has(detail)) {
                 result.add(detail, result.getAsJsonObject("details").get(detail));
             }
         }
-        for (String field : List.of("context", "written", "position", "cursor", "version")) {
-            if (result.has(field)) {
+        for (String field : List.of("context", "written", "position", "cursor", "version", "requestId")) {
+            if (result.has(field) && !result.get(field).isJsonNull()) {
                 placeholders.put(
                         "%" + field.toUpperCase(Locale.ROOT), result.get(field).getAsString());
             }
@@ -446,9 +446,17 @@ final class SituationRun implements AutoCloseable {
         }
     }
 
-    /** Writes out {@code many} keys, whose values have {@code valueBytes} more than their names need. */
+    /** Writes out {@code many} keys, whose values have {@code valueBytes} more than their names need, or as many actions like {@code each}. */
     private void expand(JsonObject step) {
-        if (step.has("many")) {
+        if (step.has("each")) {
+            JsonArray actions = new JsonArray();
+            IntStream.range(0, step.get("many").getAsInt()).forEach(number -> {
+                JsonObject action = step.getAsJsonObject("each").deepCopy();
+                action.addProperty("key", filledIn("$many" + number));
+                actions.add(action);
+            });
+            step.add("actions", actions);
+        } else if (step.has("many")) {
             JsonArray keys = new JsonArray();
             JsonObject values = new JsonObject();
             String padding =

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * Transfers whose coordinator was killed with its locks. They use plain stubs, since an SDK would finish them at another node. Each has a pair of
  * accounts that nothing else touches, so the locks stay until {@link #assertSettled}, which must follow within five minutes.
  */
-final class AbandonedTransfers {
+public final class AbandonedTransfers {
     private static final int PAIRS = 16;
 
     /** A kill may fall between all transfers. */
@@ -55,7 +55,7 @@ final class AbandonedTransfers {
     }
 
     /** Leaves the coordinator dead, and at least one key locked at both other nodes. */
-    static AbandonedTransfers byKilling(ClusterNode coordinator, Cluster cluster, String bucket)
+    public static AbandonedTransfers byKilling(ClusterNode coordinator, Cluster cluster, String bucket)
             throws IOException, InterruptedException, ExecutionException {
         for (int kill = 1; ; kill++) {
             AbandonedTransfers transfers = new AbandonedTransfers(cluster, bucket, coordinator.id() + "." + kill);
