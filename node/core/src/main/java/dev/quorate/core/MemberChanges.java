@@ -8,8 +8,11 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerReply.ChangesListed;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.ChangePages;
+import dev.quorate.core.replica.ChangePages.LogEnd;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ChangeCursor.LogPosition;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,12 +22,20 @@ import java.util.function.Consumer;
 final class MemberChanges {
     private static final int MAX_UNDER_WAY = 128;
 
+    /** One write may wake all calls of the cluster at once. */
+    private static final int MAX_WAITING = 4096;
+
+    private record AskedPage(
+            NodeId from, PeerRequest.ChangePage request, long deadlineNanos, Consumer<PeerReply> answer) {}
+
     private final List<Shard> shards;
     private final Shard own;
     private final NodeContext node;
     private final Loops loops;
     private final Metrics.Counter refused;
+    private final ArrayDeque<AskedPage> waiting = new ArrayDeque<>();
     private int underWay;
+    private boolean beginning;
 
     MemberChanges(List<Shard> shards, Shard own, Loops loops) {
         this.shards = shards;
@@ -33,32 +44,72 @@ final class MemberChanges {
         this.loops = loops;
         this.refused =
                 node.metrics().counter("changes_pages_refused_total", "Pages of the change log refused: too busy");
+        node.metrics()
+                .gauge("changes_pages_waiting", "Pages of the change log that wait for their turn", waiting::size);
     }
 
-    void read(NodeId from, PeerRequest.ChangePage request, Consumer<PeerReply> answer) {
+    void read(NodeId from, PeerRequest.ChangePage request, Duration timeout, Consumer<PeerReply> answer) {
         if (!own.state().servesPeer(node, from)) {
             answer.accept(PeerReply.Refused.NOT_READY);
+        } else if (waiting.size() >= MAX_WAITING) {
+            refuse(answer);
+        } else {
+            waiting.add(new AskedPage(from, request, node.clock().nanos() + timeout.toNanos(), answer));
+            beginWaiting();
+        }
+    }
+
+    /** Passes the wake-up on to the calls of all loops. */
+    void wake(NodeId from, PeerRequest.WakeUp wakeUp, Consumer<PeerReply> answer) {
+        for (int loop = 0; loop < shards.size(); loop++) {
+            Shard shard = shards.get(loop);
+            loops.send(loop, () -> shard.wake(from, wakeUp));
+        }
+        answer.accept(PeerReply.WokenUp.INSTANCE);
+    }
+
+    private void refuse(Consumer<PeerReply> answer) {
+        refused.increment();
+        answer.accept(PeerReply.Refused.OVERLOADED);
+    }
+
+    /** A page may be answered before {@link #begin} returns, so the calls of this method must not nest. */
+    private void beginWaiting() {
+        if (beginning) {
             return;
         }
-        if (underWay >= MAX_UNDER_WAY || own.capacity().isExhaustedForPeers()) {
-            refused.increment();
-            answer.accept(PeerReply.Refused.OVERLOADED);
+        beginning = true;
+        try {
+            while (underWay < MAX_UNDER_WAY && !waiting.isEmpty()) {
+                begin(waiting.remove());
+            }
+        } finally {
+            beginning = false;
+        }
+    }
+
+    private void begin(AskedPage asked) {
+        if (node.timeUntil(asked.deadlineNanos()).isZero() || own.capacity().isExhaustedForPeers()) {
+            refuse(asked.answer());
             return;
         }
         underWay++;
-        Runnable begin =
-                () -> loops.ask(loop -> shards.get(loop).changePages().end(), ends -> readUpTo(ends, request, answer));
+        PeerRequest.ChangePage request = asked.request();
+        Runnable begin = () -> loops.ask(
+                loop -> shards.get(loop).changePages().end(asked.from(), request),
+                ends -> readUpTo(ends, request, asked.answer()));
         if (request.sinceRing() > node.asOf()) {
-            own.replica().whole().fetchRing(from, begin);
+            own.replica().whole().fetchRing(asked.from(), begin);
         } else {
             begin.run();
         }
     }
 
-    private void readUpTo(List<LogPosition> ends, PeerRequest.ChangePage request, Consumer<PeerReply> answer) {
-        LogPosition end = new LogPosition(
+    private void readUpTo(List<LogEnd> ends, PeerRequest.ChangePage request, Consumer<PeerReply> answer) {
+        LogEnd end = new LogEnd(
                 ends.get(Loops.FIRST).logId(),
-                ends.stream().mapToLong(LogPosition::stamp).max().orElseThrow());
+                ends.stream().mapToLong(LogEnd::stamp).max().orElseThrow(),
+                ends.stream().allMatch(LogEnd::willWake));
         List<PeerReply> parts = new ArrayList<>();
         for (int loop = 0; loop < shards.size(); loop++) {
             ChangePages pages = shards.get(loop).changePages();
@@ -67,13 +118,14 @@ final class MemberChanges {
                 if (parts.size() == shards.size()) {
                     underWay--;
                     answer.accept(own.unlessExhausted(joined(parts, request, end)));
+                    beginWaiting();
                 }
             });
             loops.send(loop, () -> pages.read(request, end, here));
         }
     }
 
-    private PeerReply joined(List<PeerReply> parts, PeerRequest.ChangePage request, LogPosition end) {
+    private PeerReply joined(List<PeerReply> parts, PeerRequest.ChangePage request, LogEnd end) {
         List<ListedChange> all = new ArrayList<>();
         long coveredTo = end.stamp();
         long ring = node.asOf();
@@ -100,6 +152,11 @@ final class MemberChanges {
             changes.add(change);
         }
         return new ChangesListed(
-                changes, new LogPosition(end.logId(), coveredTo), coveredTo == end.stamp(), ring, wallSeconds);
+                changes,
+                new LogPosition(end.logId(), coveredTo),
+                coveredTo == end.stamp(),
+                ring,
+                wallSeconds,
+                end.willWake());
     }
 }

@@ -235,7 +235,9 @@ public final class Router {
         if (request instanceof PeerRequest.Keyed keyed) {
             toShardOfKey(from, keyed, timeout, answer);
         } else if (request instanceof PeerRequest.ChangePage page) {
-            changes.read(from, page, answer);
+            changes.read(from, page, timeout, answer);
+        } else if (request instanceof PeerRequest.WakeUp wakeUp) {
+            changes.wake(from, wakeUp, answer);
         } else if (request instanceof PeerRequest.CountLocks count) {
             locks.count(from, count, timeout, answer);
         } else if (request instanceof PeerRequest.Ping) {

@@ -164,7 +164,10 @@ public final class Shard {
                 transactions::sweeps);
         this.sweep = new Sweep(replica, throttle, config.scanRates());
         this.scanPages = new ScanPages(replica, throttle, config.scanRates());
-        this.changePages = new ChangePages(replica, throttle);
+        this.changePages = new ChangePages(
+                replica,
+                throttle,
+                (from, request, timeout, answer) -> router.onPeerRequest(from, request, timeout, answer));
         this.changes = coordinator.forChanges(new CursorToken(config.clusterKey(), config.clusterNumber()));
         this.feeds = new FeedUpkeep(replica, throttle);
         this.refusedOverloaded =
@@ -414,6 +417,10 @@ public final class Shard {
 
     TransactionPause transactionPause() {
         return transactions.pause();
+    }
+
+    void wake(NodeId member, PeerRequest.WakeUp wakeUp) {
+        changes.wake(member, wakeUp);
     }
 
     ChangePages changePages() {

@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.operation.ClientChanges.ChangesAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How often a waiting call of a feed asks the members. */
+/** How often a waiting call of a feed asks the members if it has to poll. */
 class FeedPaceTest {
     private static final int MANY = 30;
 
@@ -25,7 +26,7 @@ class FeedPaceTest {
     private int rounds;
 
     private void idleFeedOf(int members) {
-        world = new FeedWorld(members);
+        world = new FeedWorld(members, Feature.OLDEST_LEVEL);
         world.pass(2);
         world.page();
         world.cluster.lose(message -> {

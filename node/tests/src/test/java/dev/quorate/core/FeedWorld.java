@@ -74,12 +74,16 @@ final class FeedWorld {
 
     /** With so many members instead of four. */
     FeedWorld(int size) {
+        this(size, Feature.LATEST_LEVEL);
+    }
+
+    FeedWorld(int size, int level) {
         List<Member> members = CoreNode.members(size + 1);
         cluster = new ManualCluster(
                 RingState.of(
                         SlotAllocator.initial(members.subList(0, size), 3, size <= 8 ? 3 : 5),
                         members.subList(size, size + 1),
-                        Feature.LATEST_LEVEL),
+                        level),
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 new AntiEntropyConfig(true, NEVER, SOON, SOON, TIMEOUT, 4, 50_000, 32L << 20, NEVER),
                 ReplicationConfig.DEFAULTS);
@@ -215,11 +219,17 @@ final class FeedWorld {
     }
 
     CompletableFuture<Result<ChangesAnswer>> ask(Duration wait, Duration timeout) {
+        return ask(wait, timeout, true);
+    }
+
+    CompletableFuture<Result<ChangesAnswer>> ask(Duration wait, Duration timeout, boolean delivers) {
         ClientChanges request =
                 new ClientChanges(Bucket.DEFAULT_NAME, Bytes.utf8(prefix), firstHash, KeyHash.HIGHEST, cursor, wait);
         CompletableFuture<Result<ChangesAnswer>> result =
                 d.core().router().changes(request, timeout).toCompletableFuture();
-        cluster.deliver();
+        if (delivers) {
+            cluster.deliver();
+        }
         return result;
     }
 

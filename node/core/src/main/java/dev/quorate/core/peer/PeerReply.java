@@ -168,10 +168,21 @@ public sealed interface PeerReply {
      * @param coveredTo no matching entry up to this position is left out, or will ever be added
      * @param ring the packed version of the ring under which the whole page was read; 0 if that changed meanwhile
      * @param wallSeconds the member's clock, since 2020
+     * @param willWake the member was asked for a wake-up, and had room to note that
      */
     record ChangesListed(
-            List<ListedChange> changes, ChangeCursor.LogPosition coveredTo, boolean atEnd, long ring, int wallSeconds)
+            List<ListedChange> changes,
+            ChangeCursor.LogPosition coveredTo,
+            boolean atEnd,
+            long ring,
+            int wallSeconds,
+            boolean willWake)
             implements PeerReply {}
+
+    /** To {@link PeerRequest.WakeUp}. */
+    record WokenUp() implements PeerReply {
+        public static final WokenUp INSTANCE = new WokenUp();
+    }
 
     /** To {@link PeerRequest.CountLocks}. */
     record LocksCounted(LockCensus.MemberLocks locks) implements PeerReply {}

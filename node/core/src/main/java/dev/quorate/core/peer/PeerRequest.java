@@ -497,23 +497,30 @@ public sealed interface PeerRequest {
      * @param sinceRing of the bucket's feed
      * @param position {@link #AT_END} asks only where the log ends
      * @param horizonSeconds of the cursor
-     * @param withLocks also the entries of locks for writes
+     * @param asksForWakeUp the receiver is to send a {@link WakeUp} for the next matching entry
      */
     record ChangePage(
-            int bucketId,
+            ChangeFilter filter,
             long sinceRing,
-            Bytes prefix,
-            KeyHash first,
-            KeyHash last,
             ChangeCursor.LogPosition position,
             int horizonSeconds,
             int maxKeys,
-            boolean withLocks)
+            boolean asksForWakeUp)
             implements PeerRequest {
         public static final ChangeCursor.LogPosition AT_END = new ChangeCursor.LogPosition(0, Long.MAX_VALUE);
 
         /** A page also ends after so many bytes for each of {@code maxKeys}. */
         public static final int BYTES_PER_KEY = 1024;
+    }
+
+    /**
+     * The sender has logged an entry for which a {@link ChangePage} has asked it to wake the receiver (changes.md X18).
+     *
+     * @param stamp of that entry
+     */
+    record WakeUp(ChangeFilter filter, long stamp) implements PeerRequest {
+        /** For so long a member remembers that it was asked. */
+        public static final Duration ASKED_FOR = Duration.ofSeconds(5);
     }
 
     /**

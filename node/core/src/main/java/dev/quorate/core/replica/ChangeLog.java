@@ -24,6 +24,7 @@ import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.Tally;
 import dev.quorate.core.version.VersionedObject;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what one shard writes to its change log: changes, copies, expiries and locks (changes.md X1, X5, X7 and X13). Confined to the event loop. */
@@ -48,6 +49,7 @@ public final class ChangeLog {
     private int loggedKeysSinceSeconds;
     private boolean suspended;
     private Runnable onGrowth = () -> {};
+    private Consumer<ChangeTable.LogEntry> onEntry = entry -> {};
 
     ChangeLog(LocalReplica local) {
         this.local = local;
@@ -89,6 +91,11 @@ public final class ChangeLog {
     /** The listener runs after each new entry, before its batch is committed. */
     public void onGrowth(Runnable listener) {
         onGrowth = listener;
+    }
+
+    /** As {@link #onGrowth}, for the wake-ups. */
+    void onEntry(Consumer<ChangeTable.LogEntry> listener) {
+        onEntry = listener;
     }
 
     /** The second by which feeds judge expiry. It stands still while the time is a little behind it, since an expiry is logged only once (clocks.md Z5). */
@@ -256,9 +263,11 @@ public final class ChangeLog {
         clock.startAt(stamp);
         local.clockMark().coverIn(batch);
         // The stamp is this node's time, so a late write lands ahead of every reader (changes.md X1).
-        table.add(batch, new ChangeTable.LogEntry(key, hash, stamp, copiedSeconds));
+        ChangeTable.LogEntry entry = new ChangeTable.LogEntry(key, hash, stamp, copiedSeconds);
+        table.add(batch, entry);
         (copiedSeconds == ChangeTable.LogEntry.LOCK ? locksLogged : logged).increment();
         onGrowth.run();
+        onEntry.accept(entry);
     }
 
     /** After the next barrier of storage, no change is ever logged at or before this stamp (X2). */

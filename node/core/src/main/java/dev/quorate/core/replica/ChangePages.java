@@ -1,9 +1,11 @@
 package dev.quorate.core.replica;
 
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.ListedChange;
+import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
@@ -19,7 +21,6 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.ChangeCursor.LogPosition;
 import dev.quorate.core.version.StoredRecord;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,27 +38,40 @@ public final class ChangePages {
     /** After so many, the requests of other clients get their turn. */
     private static final int READS_OF_A_STEP = 16 * READS_AT_ONCE;
 
+    /**
+     * Where a log ends, when a page begins.
+     *
+     * @param willWake whether the next matching entry causes a wake-up
+     */
+    public record LogEnd(long logId, long stamp, boolean willWake) {}
+
     private final LocalReplica local;
     private final NodeContext node;
     private final ChangeLog log;
     private final BackgroundThrottle throttle;
+    private final WakeUps wakeUps;
     private final Metrics.Counter damaged;
 
-    public ChangePages(LocalReplica local, BackgroundThrottle throttle) {
+    public ChangePages(LocalReplica local, BackgroundThrottle throttle, OwnNode own) {
         this.local = local;
         this.node = local.node();
         this.log = local.changes();
         this.throttle = throttle;
+        this.wakeUps = new WakeUps(node, own);
+        log.onEntry(wakeUps::logged);
         this.damaged = node.metrics().counter("changes_damaged_total", "Pages of the change log with a damaged entry");
         throttle.limit(BackgroundActivity.CHANGES, RECORDS_PER_SECOND, RateRange.UNLIMITED);
     }
 
-    /** This loop's time. Only the first loop has the id of the log, which it draws for the first reader. */
-    public LogPosition end() {
+    /** This loop's time. Only the first loop has the id of the log, which it draws for the first reader. The note is made in the same task, so each entry is in the page or meets the note (X18). */
+    public LogEnd end(NodeId from, PeerRequest.ChangePage request) {
         if (local.range().loop() == Loops.FIRST && log.table().logId() == 0 && log.hasFeeds() && mayWrite()) {
             log.drawId();
         }
-        return new LogPosition(log.table().logId(), local.hybridClock().last());
+        return new LogEnd(
+                log.table().logId(),
+                local.hybridClock().last(),
+                request.asksForWakeUp() && wakeUps.note(from, request.filter()));
     }
 
     private boolean mayWrite() {
@@ -65,7 +79,7 @@ public final class ChangePages {
     }
 
     /** @param end of the node's log; {@code answer} is called exactly once */
-    public void read(PeerRequest.ChangePage request, LogPosition end, Consumer<PeerReply> answer) {
+    public void read(PeerRequest.ChangePage request, LogEnd end, Consumer<PeerReply> answer) {
         if (end.logId() == 0 || !hasFeed(request) || !mayWrite() || !log.servesUpTo(end.stamp())) {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;
@@ -75,13 +89,13 @@ public final class ChangePages {
     }
 
     private boolean hasFeed(PeerRequest.ChangePage request) {
-        ChangeFeed feed = local.keyspace().feedOf(request.bucketId());
+        ChangeFeed feed = local.keyspace().feedOf(request.filter().bucketId());
         return feed.isOn() && feed.sinceRing() == request.sinceRing();
     }
 
     private final class PageReading {
         private final PeerRequest.ChangePage request;
-        private final LogPosition end;
+        private final LogEnd end;
         private final Consumer<PeerReply> answer;
         private final long ring = node.asOf();
         private final int deliveredBeforeSeconds;
@@ -92,7 +106,7 @@ public final class ChangePages {
         private long coveredTo;
         private long bytes;
 
-        PageReading(PeerRequest.ChangePage request, LogPosition end, Consumer<PeerReply> answer) {
+        PageReading(PeerRequest.ChangePage request, LogEnd end, Consumer<PeerReply> answer) {
             this.request = request;
             this.end = end;
             this.answer = answer;
@@ -109,11 +123,14 @@ public final class ChangePages {
 
         void scan(int scansLeft) {
             Watched.whenComplete(
-                    log.table().page(request.bucketId(), coveredTo, end.stamp()), node.loop(), (page, failure) -> {
+                    log.table().page(request.filter().bucketId(), coveredTo, end.stamp()),
+                    node.loop(),
+                    (page, failure) -> {
                         if (page == null || !hasFeed(request) || !log.servesUpTo(end.stamp())) {
                             answer.accept(PeerReply.Refused.NOT_READY);
                         } else if (!page.damaged().isEmpty()
-                                || start < log.table().trimmedTo(request.bucketId())) {
+                                || start
+                                        < log.table().trimmedTo(request.filter().bucketId())) {
                             damaged.add(page.damaged().isEmpty() ? 0 : 1);
                             answer.accept(new PeerReply.Refused(PeerReply.Refusal.EXPIRED));
                         } else {
@@ -129,15 +146,9 @@ public final class ChangePages {
         }
 
         private boolean matches(LogEntry entry) {
-            byte[] key = entry.key().bytes().unsafeArray();
-            byte[] prefix = request.prefix().unsafeArray();
-            boolean wanted = entry.isLock()
-                    ? request.withLocks()
-                    : entry.copiedSeconds() == 0 || entry.copiedSeconds() >= deliveredBeforeSeconds;
-            return wanted
-                    && entry.hash().compareTo(request.first()) >= 0
-                    && entry.hash().compareTo(request.last()) <= 0
-                    && Arrays.equals(key, 0, Math.min(key.length, prefix.length), prefix, 0, prefix.length);
+            boolean isOldCopy =
+                    !entry.isLock() && entry.copiedSeconds() != 0 && entry.copiedSeconds() < deliveredBeforeSeconds;
+            return !isOldCopy && request.filter().matches(entry.key(), entry.hash(), entry.isLock());
         }
 
         private void readRecords() {
@@ -206,7 +217,8 @@ public final class ChangePages {
                     new LogPosition(end.logId(), last),
                     last == end.stamp(),
                     ring == node.asOf() ? ring : 0,
-                    log.nowSeconds());
+                    log.nowSeconds(),
+                    end.willWake());
             // The page waits until its entries, its records and the clock's mark are durable (changes.md X2).
             Watched.whenComplete(
                     node.storage().barrier(),

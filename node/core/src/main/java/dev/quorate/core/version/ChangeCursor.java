@@ -9,7 +9,7 @@ import java.util.SortedMap;
  * @param sinceRing tells this feed from earlier ones of a bucket with the same name
  * @param ring the packed version of the ring whose members it lists
  * @param horizonSeconds since 2020; everything that was stored before has been delivered (X6)
- * @param caughtUpMillis the wall time at which it reached the end of the logs; 0 if it has not
+ * @param caughtUpMillis the wall time from which the interval to the next round counts; 0 if it has not reached the end of the logs
  * @param idleMillis for how long before that it had met no change, up to {@link #MAX_IDLE_MILLIS}
  */
 public record ChangeCursor(
@@ -32,6 +32,11 @@ public record ChangeCursor(
         return caughtUpMillis == 0
                 ? 0
                 : (int) Math.min(MAX_IDLE_MILLIS, idleMillis + Math.max(0, wallMillis - caughtUpMillis));
+    }
+
+    /** The same place, for a consumer that is woken and so has no idle time. */
+    public ChangeCursor pacedFrom(long wallMillis) {
+        return new ChangeCursor(sinceRing, ring, horizonSeconds, wallMillis, 0, positions);
     }
 
     public LogPosition positionAt(NodeId member) {

@@ -5,38 +5,40 @@ import dev.quorate.core.coordination.quorum.QuorumSizes;
 import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.ClientGate.RefusedException;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientChanges.ChangesAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.ChangeFilter;
 import dev.quorate.core.peer.OwnNode;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.CursorToken;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the calls of a change feed: checks the cursor, and repeats a {@link ChangeRound} until one has news or the wait is over. Confined to the event loop. */
 public final class ChangeCoordinator {
-    /** Between two rounds that reach the end of the logs. A write that is on its way during a round is listed by the next one too, so closer rounds would repeat many keys. */
-    private static final Duration POLL = Duration.ofMillis(100);
+    /** Of a call that waits to be woken. It renews the members' notes before they lapse, and finds what a lost wake-up has missed. */
+    private static final Duration LONGEST_SLEEP = PeerRequest.WakeUp.ASKED_FOR.minusSeconds(2);
 
-    /** A round asks every member, so an idle feed waits this long for each of them, and costs about as much in a cluster of any size. */
-    private static final Duration IDLE_POLL_PER_MEMBER = Duration.ofMillis(10);
-
-    private static final Duration MAX_IDLE_POLL = Duration.ofSeconds(1);
-
-    private static final int MAX_CALLS = 256;
+    private static final int MAX_CALLS = 1024;
 
     /** Of rounds that fail, as they do while a new ring spreads. */
     private static final int MAX_RETRIES = 10;
@@ -55,8 +57,12 @@ public final class ChangeCoordinator {
     private final Metrics.Counter events;
     private final Metrics.Counter expired;
     private final Metrics.Counter refused;
+    private final Metrics.Counter onArrival;
+    private final Metrics.Counter onWakeUp;
+    private final Metrics.Counter polled;
     // The calls that wait for their next round; at most MAX_CALLS.
     private final Set<FeedCall> pausing = new LinkedHashSet<>();
+    private final Map<ChangeFilter, Set<FeedCall>> byFilter = new LinkedHashMap<>();
     private int calls;
     private boolean stopping;
 
@@ -81,6 +87,11 @@ public final class ChangeCoordinator {
         this.expired =
                 metrics.counter("changes_cursors_expired_total", "Calls of change feeds refused: expired cursor");
         this.refused = metrics.counter("changes_calls_refused_total", "Calls of change feeds refused: too many");
+        this.onArrival =
+                metrics.counter("changes_first_rounds_total", "Rounds of change feeds with which a call began");
+        this.onWakeUp = metrics.counter("changes_woken_rounds_total", "Rounds of change feeds after a wake-up");
+        this.polled =
+                metrics.counter("changes_polled_rounds_total", "Further rounds of change feeds, without a wake-up");
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
@@ -100,18 +111,16 @@ public final class ChangeCoordinator {
         }
     }
 
+    /** That member has logged an entry for the calls with these filters. */
+    public void wake(NodeId member, PeerRequest.WakeUp wakeUp) {
+        List.copyOf(byFilter.getOrDefault(wakeUp.filter(), Collections.emptySet()))
+                .forEach(call -> call.wake(member, wakeUp.stamp()));
+    }
+
     /** The node is about to stop, so calls make their next round now, and end after it. */
     public void stopWaiting() {
         stopping = true;
-        List.copyOf(pausing).forEach(FeedCall::endPause);
-    }
-
-    /** The interval is at most half of the idle time, so that a short gap between two changes does not hold up a busy consumer. */
-    private Duration intervalAfter(int idleMillis) {
-        Duration forMembers =
-                IDLE_POLL_PER_MEMBER.multipliedBy(node.table().members().size());
-        Duration idle = Collections.min(List.of(Duration.ofMillis(idleMillis / 2), forMembers, MAX_IDLE_POLL));
-        return Collections.max(List.of(POLL, idle));
+        List.copyOf(pausing).forEach(call -> call.round(polled));
     }
 
     static Failure cursorExpired(String cause) {
@@ -129,6 +138,16 @@ public final class ChangeCoordinator {
         private int retries;
         // Null in a first call.
         private @Nullable ChangeCursor cursor;
+        private @Nullable ChangeCursor beforeRound;
+        // Null until a round has asked for a wake-up.
+        private @Nullable ChangeFilter filter;
+        private EventLoop.@Nullable Timer timer;
+        private int rounds;
+        private boolean polls;
+        // Since the last round began.
+        private boolean woken;
+        // Whether its pause is one that a wake-up ends.
+        private boolean asleep;
 
         FeedCall(ClientChanges request, OwnNode own, Duration timeout, Consumer<Result<ChangesAnswer>> done)
                 throws RefusedException {
@@ -158,54 +177,79 @@ public final class ChangeCoordinator {
             calls++;
             Duration pause = pause();
             if (pause.isZero()) {
-                round();
+                round(onArrival);
             } else {
-                roundAfter(pause);
+                after(pause, () -> round(onArrival));
             }
         }
 
-        /** What is left of the interval since the cursor's last round, and no more than is left of the call's wait. */
         private Duration pause() {
-            if (cursor == null) {
-                return Duration.ZERO;
-            }
-            Duration interval = intervalAfter(cursor.idleMillis());
-            Duration rest = interval.minusMillis(node.clock().wallMillis() - cursor.caughtUpMillis());
-            if (rest.isNegative()) {
-                return Duration.ZERO;
-            }
-            Duration due = Collections.min(List.of(rest, interval));
-            Duration left = node.timeUntil(waitEndNanos);
-            // The end of the wait has a round anyway, which also serves for an idle one that is due just before it.
-            Duration slack = interval.minus(POLL).dividedBy(10);
-            return due.plus(slack).compareTo(left) >= 0 ? left : due;
+            return cursor == null
+                    ? Duration.ZERO
+                    : FeedPace.pause(
+                            cursor,
+                            node.table().members().size(),
+                            node.clock().wallMillis(),
+                            node.timeUntil(waitEndNanos));
         }
 
-        private void roundAfter(Duration pause) {
+        private void after(Duration pause, Runnable next) {
+            endPause();
             pausing.add(this);
-            node.loop().after(pause, this::endPause);
+            timer = node.loop().after(pause, next);
         }
 
-        void endPause() {
-            if (pausing.remove(this)) {
-                round();
+        private void endPause() {
+            asleep = false;
+            if (pausing.remove(this) && timer != null) {
+                timer.cancel();
             }
         }
 
-        private void round() {
+        /** An entry that was delivered before the last round began has used up an earlier note, and not the one of that round (changes.md X19). */
+        void wake(NodeId member, long stamp) {
+            if (beforeRound == null || stamp <= beforeRound.positionAt(member).stamp()) {
+                return;
+            }
+            woken = true;
+            if (asleep) {
+                after(pause(), () -> round(onWakeUp));
+            }
+        }
+
+        private void round(Metrics.Counter cause) {
+            endPause();
             try {
+                Bucket bucket = checkedBucket();
+                ChangeFilter ofRound = new ChangeFilter(
+                        bucket.id(), request.prefix(), request.first(), request.last(), request.withLocks());
+                boolean asksForWakeUp = node.ring().state().allows(Feature.WAKE_UPS) && mayWait();
+                if (asksForWakeUp && filter == null) {
+                    filter = ofRound;
+                    byFilter.computeIfAbsent(ofRound, none -> new LinkedHashSet<>())
+                            .add(this);
+                }
+                cause.increment();
+                rounds++;
+                woken = false;
+                beforeRound = cursor;
                 new ChangeRound(
                                 ChangeCoordinator.this,
                                 own,
-                                request,
-                                checkedBucket(),
+                                ofRound,
+                                asksForWakeUp,
+                                bucket,
                                 cursor,
                                 deadlineNanos,
-                                this::roundEnded)
+                                result -> roundEnded(result, asksForWakeUp))
                         .begin();
             } catch (RefusedException unusable) {
                 failed(unusable.failure());
             }
+        }
+
+        private boolean mayWait() {
+            return !stopping && !node.timeUntil(waitEndNanos).isZero();
         }
 
         private Bucket checkedBucket() throws RefusedException {
@@ -238,27 +282,49 @@ public final class ChangeCoordinator {
             return bucket;
         }
 
-        private void roundEnded(Result<ChangeRound.RoundPage> result) {
+        private void roundEnded(Result<ChangeRound.RoundPage> result, boolean askedForWakeUp) {
             if (result instanceof Result.Failed<ChangeRound.RoundPage> failed) {
                 failed(failed.failure());
                 return;
             }
             ChangeRound.RoundPage page = ((Result.Answered<ChangeRound.RoundPage>) result).answer();
-            cursor = page.cursor();
-            if (page.keys().isEmpty()
-                    && !stopping
-                    && !node.timeUntil(waitEndNanos).isZero()) {
-                roundAfter(pause());
-                return;
+            // A page is also incomplete while a ring spreads or a log is new, which no wake-up would end.
+            boolean maySleep = page.willBeWoken()
+                    && page.caughtUp()
+                    && (page.complete() || !page.missing().isEmpty());
+            polls = askedForWakeUp ? !maySleep : polls || !node.ring().state().allows(Feature.WAKE_UPS);
+            ChangeCursor next = polls || !page.caughtUp()
+                    ? page.cursor()
+                    : FeedPace.withSavedRounds(
+                            cursor == null ? 0 : cursor.caughtUpMillis(),
+                            page.cursor(),
+                            rounds == 1 && page.keys().isEmpty());
+            cursor = next;
+            if (!page.keys().isEmpty() || !mayWait()) {
+                answer(page, next);
+            } else if (!maySleep || woken) {
+                after(pause(), () -> round(maySleep ? onWakeUp : polled));
+            } else {
+                sleep(() -> answer(page, next));
             }
+        }
+
+        /** A call that nobody wakes ends with the page of its last round. */
+        private void sleep(Runnable atEndOfWait) {
+            Duration left = node.timeUntil(waitEndNanos);
+            if (left.compareTo(LONGEST_SLEEP) <= 0) {
+                after(left, atEndOfWait);
+            } else {
+                after(LONGEST_SLEEP, () -> round(polled));
+            }
+            asleep = true;
+        }
+
+        private void answer(ChangeRound.RoundPage page, ChangeCursor next) {
             pages.increment();
             events.add(page.keys().size());
             finish(Result.of(new ChangesAnswer(
-                    page.keys(),
-                    tokens.seal(filters, page.cursor()),
-                    page.complete(),
-                    page.caughtUp(),
-                    page.missing())));
+                    page.keys(), tokens.seal(filters, next), page.complete(), page.caughtUp(), page.missing())));
         }
 
         private void failed(Failure failure) {
@@ -267,8 +333,8 @@ public final class ChangeCoordinator {
             if (mayPass
                     && !stopping
                     && retries++ < MAX_RETRIES
-                    && node.timeUntil(halfTimeNanos).compareTo(POLL) > 0) {
-                roundAfter(POLL);
+                    && node.timeUntil(halfTimeNanos).compareTo(FeedPace.INTERVAL) > 0) {
+                after(FeedPace.INTERVAL, () -> round(polled));
                 return;
             }
             if (failure.kind() == Failure.Kind.CURSOR_EXPIRED) {
@@ -278,6 +344,13 @@ public final class ChangeCoordinator {
         }
 
         private void finish(Result<ChangesAnswer> result) {
+            endPause();
+            if (filter != null) {
+                byFilter.computeIfPresent(filter, (same, others) -> {
+                    others.remove(this);
+                    return others.isEmpty() ? null : others;
+                });
+            }
             calls--;
             done.accept(result);
         }

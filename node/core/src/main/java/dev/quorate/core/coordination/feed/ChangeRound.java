@@ -3,11 +3,11 @@ package dev.quorate.core.coordination.feed;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
-import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientScan.ScannedKey;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.ChangeFilter;
 import dev.quorate.core.peer.ListedChange;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
@@ -50,8 +50,14 @@ final class ChangeRound {
     /** Twice what the feed tolerates. Events go by the fastest clock, so a wrong one would report living values as expired (X7). */
     private static final int MAX_CLOCK_DIFFERENCE_SECONDS = 600;
 
+    /** @param willBeWoken no member has refused, and all that have answered will send a wake-up */
     record RoundPage(
-            List<ScannedKey> keys, ChangeCursor cursor, boolean complete, boolean caughtUp, List<NodeId> missing) {}
+            List<ScannedKey> keys,
+            ChangeCursor cursor,
+            boolean complete,
+            boolean caughtUp,
+            List<NodeId> missing,
+            boolean willBeWoken) {}
 
     // Used by its events.
     final ChangeCoordinator coordinator;
@@ -62,7 +68,8 @@ final class ChangeRound {
 
     private final LocalReplica local;
     private final NodeContext node;
-    private final ClientChanges request;
+    private final ChangeFilter filter;
+    private final boolean asksForWakeUp;
     private final @Nullable ChangeCursor cursor;
     private final Consumer<Result<RoundPage>> done;
     private final int beganSeconds;
@@ -85,7 +92,8 @@ final class ChangeRound {
     ChangeRound(
             ChangeCoordinator coordinator,
             OwnNode own,
-            ClientChanges request,
+            ChangeFilter filter,
+            boolean asksForWakeUp,
             Bucket bucket,
             @Nullable ChangeCursor cursor,
             long deadlineNanos,
@@ -94,7 +102,8 @@ final class ChangeRound {
         this.local = coordinator.local;
         this.node = local.node();
         this.own = own;
-        this.request = request;
+        this.filter = filter;
+        this.asksForWakeUp = asksForWakeUp;
         this.bucket = bucket;
         this.cursor = cursor;
         this.deadlineNanos = deadlineNanos;
@@ -112,15 +121,12 @@ final class ChangeRound {
                 List.of(LONGEST_PATIENCE, node.timeUntil(deadlineNanos).dividedBy(3)));
         for (NodeId member : members) {
             PeerRequest page = new PeerRequest.ChangePage(
-                    bucket.id(),
+                    filter,
                     bucket.feed().sinceRing(),
-                    request.prefix(),
-                    request.first(),
-                    request.last(),
                     cursor == null ? PeerRequest.ChangePage.AT_END : cursor.positionAt(member),
                     cursor == null ? beganSeconds : cursor.horizonSeconds(),
                     Math.max(FEWEST_KEYS_OF_A_MEMBER, share),
-                    request.withLocks());
+                    asksForWakeUp);
             if (node.reachable(member)) {
                 node.ask(member, own, page, patience, reply -> answered(member, reply));
             } else {
@@ -298,7 +304,12 @@ final class ChangeRound {
                 caughtUp ? beganMillis : 0,
                 cursor != null && caughtUp && delivered.isEmpty() ? cursor.idleMillisAt(beganMillis) : 0,
                 positions);
-        finish(Result.of(new RoundPage(List.copyOf(delivered.values()), next, complete, caughtUp, absent)));
+        // The other owners log the writes of a member that is away.
+        boolean willBeWoken = asksForWakeUp
+                && silent.containsAll(missing)
+                && pages.values().stream().allMatch(ChangesListed::willWake);
+        finish(Result.of(
+                new RoundPage(List.copyOf(delivered.values()), next, complete, caughtUp, absent, willBeWoken)));
     }
 
     private LogPosition deliveredTo(ChangesListed page) {

@@ -2,12 +2,14 @@ package dev.quorate.server.grpc.peer;
 
 import dev.quorate.core.model.Check;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.peer.ChangeFilter;
 import dev.quorate.core.peer.ListedChange;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.version.ChangeCursor.LogPosition;
 import dev.quorate.proto.peer.v1.ChangePage;
 import dev.quorate.proto.peer.v1.ChangesListed;
+import dev.quorate.proto.peer.v1.WakeUp;
 import dev.quorate.server.grpc.ProtoValues;
 
 /** The messages of change feeds between nodes. Decoders throw as those of {@link PeerCodec} do. */
@@ -15,18 +17,43 @@ final class ChangePageCodec {
     private ChangePageCodec() {}
 
     static ChangePage message(PeerRequest.ChangePage request) {
-        return ChangePage.newBuilder()
-                .setBucket(request.bucketId())
+        return pageWith(request.filter())
                 .setSinceRing(request.sinceRing())
-                .setPrefix(ProtoValues.wrap(request.prefix()))
-                .setFirst(ProtoValues.wrap(request.first().toBytes()))
-                .setLast(ProtoValues.wrap(request.last().toBytes()))
                 .setLogId(request.position().logId())
                 .setStamp(request.position().stamp())
                 .setHorizonSeconds(request.horizonSeconds())
                 .setMaxKeys(request.maxKeys())
-                .setWithLocks(request.withLocks())
+                .setAsksForWakeUp(request.asksForWakeUp())
                 .build();
+    }
+
+    static WakeUp message(PeerRequest.WakeUp request) {
+        return WakeUp.newBuilder()
+                .setFilter(pageWith(request.filter()))
+                .setStamp(request.stamp())
+                .build();
+    }
+
+    static PeerRequest request(WakeUp message) {
+        return new PeerRequest.WakeUp(filterOf(message.getFilter()), message.getStamp());
+    }
+
+    private static ChangePage.Builder pageWith(ChangeFilter filter) {
+        return ChangePage.newBuilder()
+                .setBucket(filter.bucketId())
+                .setPrefix(ProtoValues.wrap(filter.prefix()))
+                .setFirst(ProtoValues.wrap(filter.first().toBytes()))
+                .setLast(ProtoValues.wrap(filter.last().toBytes()))
+                .setWithLocks(filter.withLocks());
+    }
+
+    private static ChangeFilter filterOf(ChangePage message) {
+        return new ChangeFilter(
+                message.getBucket(),
+                ProtoValues.copyOf(message.getPrefix()),
+                AntiEntropyCodec.hash(message.getFirst()),
+                AntiEntropyCodec.hash(message.getLast()),
+                message.getWithLocks());
     }
 
     static PeerRequest request(ChangePage message) {
@@ -35,15 +62,12 @@ final class ChangePageCodec {
                 "a page of %s keys",
                 message.getMaxKeys());
         return new PeerRequest.ChangePage(
-                message.getBucket(),
+                filterOf(message),
                 message.getSinceRing(),
-                ProtoValues.copyOf(message.getPrefix()),
-                AntiEntropyCodec.hash(message.getFirst()),
-                AntiEntropyCodec.hash(message.getLast()),
                 position(message.getLogId(), message.getStamp()),
                 PeerCodec.notNegative(message.getHorizonSeconds()),
                 message.getMaxKeys(),
-                message.getWithLocks());
+                message.getAsksForWakeUp());
     }
 
     static ChangesListed message(PeerReply.ChangesListed page) {
@@ -52,7 +76,8 @@ final class ChangePageCodec {
                 .setCoveredTo(page.coveredTo().stamp())
                 .setAtEnd(page.atEnd())
                 .setRing(page.ring())
-                .setWallSeconds(page.wallSeconds());
+                .setWallSeconds(page.wallSeconds())
+                .setWillWake(page.willWake());
         for (ListedChange change : page.changes()) {
             ChangesListed.Change.Builder entry = ChangesListed.Change.newBuilder()
                     .setStamp(change.stamp())
@@ -72,7 +97,8 @@ final class ChangePageCodec {
                 position(message.getLogId(), message.getCoveredTo()),
                 message.getAtEnd(),
                 message.getRing(),
-                PeerCodec.notNegative(message.getWallSeconds()));
+                PeerCodec.notNegative(message.getWallSeconds()),
+                message.getWillWake());
     }
 
     private static ListedChange change(ChangesListed.Change message) {

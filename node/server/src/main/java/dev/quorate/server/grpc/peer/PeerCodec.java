@@ -52,6 +52,7 @@ import dev.quorate.proto.peer.v1.ProbeFor;
 import dev.quorate.proto.peer.v1.Probed;
 import dev.quorate.proto.peer.v1.StepTaken;
 import dev.quorate.proto.peer.v1.TakeStep;
+import dev.quorate.proto.peer.v1.WokenUp;
 import dev.quorate.server.grpc.ProtoValues;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,6 +130,8 @@ final class PeerCodec {
             operation.setQuerySpans(QueryPageCodec.message(spans));
         } else if (request instanceof PeerRequest.ChangePage page) {
             operation.setChangePage(ChangePageCodec.message(page));
+        } else if (request instanceof PeerRequest.WakeUp wakeUp) {
+            operation.setWakeUp(ChangePageCodec.message(wakeUp));
         } else if (request instanceof PeerRequest.CountLocks count) {
             operation.setCountLocks(LockCountCodec.message(count));
         } else if (request instanceof PeerRequest.OfCollection step) {
@@ -205,6 +208,7 @@ final class PeerCodec {
             case QUERY_SPANS -> QueryPageCodec.request(operation.getQuerySpans());
             case QUERY_PAGE -> QueryPageCodec.request(operation.getQueryPage());
             case CHANGE_PAGE -> ChangePageCodec.request(operation.getChangePage());
+            case WAKE_UP -> ChangePageCodec.request(operation.getWakeUp());
             case COUNT_LOCKS -> LockCountCodec.request(operation.getCountLocks());
             case PREPARE_RING -> RingMessageCodec.request(operation.getPrepareRing());
             case ACCEPT_RING -> RingMessageCodec.request(operation.getAcceptRing());
@@ -282,6 +286,8 @@ final class PeerCodec {
             answer.setRecordsStored(AntiEntropyCodec.message(stored));
         } else if (reply instanceof PeerReply.ChangesListed page) {
             answer.setChangesListed(ChangePageCodec.message(page));
+        } else if (reply instanceof PeerReply.WokenUp) {
+            answer.setWokenUp(WokenUp.getDefaultInstance());
         } else if (reply instanceof PeerReply.LocksCounted counted) {
             answer.setLocksCounted(LockCountCodec.message(counted));
         } else if (reply instanceof PeerReply.MoveBegun) {
@@ -306,6 +312,7 @@ final class PeerCodec {
             case GROUP_SUMMARIZED -> QueryPageCodec.reply(answer.getGroupSummarized());
             case GROUP_LISTED -> QueryPageCodec.reply(answer.getGroupListed());
             case CHANGES_LISTED -> ChangePageCodec.reply(answer.getChangesListed());
+            case WOKEN_UP -> PeerReply.WokenUp.INSTANCE;
             case LOCKS_COUNTED -> LockCountCodec.reply(answer.getLocksCounted());
             case INSPECTED ->
                 new PeerReply.Inspected(

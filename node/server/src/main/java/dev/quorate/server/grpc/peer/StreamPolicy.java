@@ -23,7 +23,7 @@ final class StreamPolicy {
     /** A load that begins for all peers at once must not fill the loop with handshakes. */
     static final int MAX_OPENINGS_PER_SECOND = 16;
 
-    /** So many polls count as one request. Polls go to all members, and an idle consumer of a feed sends each up to ten a second. */
+    /** So many polls count as one request. Polls go to all members, and a consumer of a feed sends each up to ten a second. */
     private static final int POLLS_PER_REQUEST = 20;
 
     /** A request counts once more for so many bytes of values in it or in its answer, since the first loop would have to encode or decode them. */
@@ -72,6 +72,7 @@ final class StreamPolicy {
             return 0;
         }
         boolean poll = request instanceof PeerRequest.ChangePage
+                || request instanceof PeerRequest.WakeUp
                 || request instanceof PeerRequest.CompareRoots
                 || request instanceof PeerRequest.VouchForSpans
                 || request instanceof PeerRequest.RaiseFloor;

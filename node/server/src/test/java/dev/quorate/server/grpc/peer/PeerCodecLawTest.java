@@ -27,6 +27,7 @@ import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.Announcement;
 import dev.quorate.core.peer.Announcement.Accusation;
 import dev.quorate.core.peer.Ballot;
+import dev.quorate.core.peer.ChangeFilter;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.Compared.LeafHash;
@@ -205,7 +206,8 @@ class PeerCodecLawTest {
     }
 
     static PeerRequest anyRequest(Random random) {
-        return switch (random.nextInt(26)) {
+        return switch (random.nextInt(27)) {
+            case 26 -> new PeerRequest.WakeUp(anyFilter(random), random.nextLong());
             case 22 ->
                 new PeerRequest.StoreRecords(
                         new KeyHash(random.nextLong(), random.nextLong()),
@@ -215,11 +217,8 @@ class PeerCodecLawTest {
                         random.nextBoolean());
             case 21 ->
                 new PeerRequest.ChangePage(
-                        random.nextInt(9),
+                        anyFilter(random),
                         random.nextLong(),
-                        anyBytes(random, 0, 9),
-                        new KeyHash(random.nextLong(), 1),
-                        KeyHash.HIGHEST,
                         anyPosition(random),
                         random.nextInt(1 << 30),
                         1 + random.nextInt(1000),
@@ -470,7 +469,8 @@ class PeerCodecLawTest {
     }
 
     static PeerReply anyReply(Random random) {
-        return switch (random.nextInt(27)) {
+        return switch (random.nextInt(28)) {
+            case 27 -> PeerReply.WokenUp.INSTANCE;
             case 26 ->
                 new PeerReply.LocksCounted(new LockCensus.MemberLocks(
                         random.nextLong(), new TreeMap<>(Map.of(1 + random.nextInt(9), random.nextLong()))));
@@ -496,7 +496,8 @@ class PeerCodecLawTest {
                         anyPosition(random),
                         random.nextBoolean(),
                         random.nextLong(),
-                        random.nextInt(1 << 30));
+                        random.nextInt(1 << 30),
+                        random.nextBoolean());
             case 21 ->
                 new PeerReply.VoteCast(
                         Ballots.of(anyRegister(random)), random.nextBoolean() ? anyRegister(random) : null);
@@ -715,5 +716,14 @@ class PeerCodecLawTest {
 
     private static Actor anyActor(Random random) {
         return new Actor(random.nextInt(3), 1 + random.nextInt(5), random.nextInt(3));
+    }
+
+    private static ChangeFilter anyFilter(Random random) {
+        return new ChangeFilter(
+                random.nextInt(9),
+                anyBytes(random, 0, 9),
+                new KeyHash(random.nextLong(), 1),
+                KeyHash.HIGHEST,
+                random.nextBoolean());
     }
 }

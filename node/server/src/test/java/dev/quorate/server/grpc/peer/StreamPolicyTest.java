@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.peer.ChangeFilter;
 import dev.quorate.core.peer.Compared;
 import dev.quorate.core.peer.ListedChange;
 import dev.quorate.core.peer.PeerReply;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.Test;
 class StreamPolicyTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final KeyHash HASH = KeyHash.firstOf(0, 1);
-    private static final PeerRequest FEED_POLL =
-            new PeerRequest.ChangePage(1, 1, Bytes.utf8(""), HASH, HASH, PeerRequest.ChangePage.AT_END, 0, 1, false);
+    private static final PeerRequest FEED_POLL = new PeerRequest.ChangePage(
+            new ChangeFilter(1, Bytes.utf8(""), HASH, HASH, false), 1, PeerRequest.ChangePage.AT_END, 0, 1, false);
 
     private final ManualTime time = new ManualTime();
     private final StreamPolicy policy = new StreamPolicy(time);
@@ -119,7 +120,12 @@ class StreamPolicyTest {
                 new PeerReply.RangeSynced(
                         List.of(new Compared.KeyedObject(key, large)), List.of(), HASH, null, false, Strain.NONE),
                 new PeerReply.ChangesListed(
-                        List.of(new ListedChange(1, key, large, true)), PeerRequest.ChangePage.AT_END, true, 1, 1));
+                        List.of(new ListedChange(1, key, large, true)),
+                        PeerRequest.ChangePage.AT_END,
+                        true,
+                        1,
+                        1,
+                        false));
 
         assertThat(replies).allMatch(reply -> demand.record(StreamPolicy.weightOf(reply)));
         assertThat(StreamPolicy.weightOf(new PeerReply.ReadReply(LargeObject.of(1000))))
