@@ -15,15 +15,19 @@ import static dev.quorate.core.TransactionWorld.put;
 import static dev.quorate.core.TransactionWorld.textOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.TransactionStep.Decide;
 import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.ReadKey;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -168,6 +172,37 @@ class CheckReadsTracesTest {
         slow.run();
 
         assertThat(textOf(answerOf(read).values())).isEqualTo("- 1");
+    }
+
+    @Test
+    void norForACheck() {
+        world.write(put("z", "1", WINDOW.dividedBy(2)));
+        Runnable slow = world.park(D, ReadKey.class, "u");
+        var check =
+                world.commit(D, "c", onlyIf(KeyCondition.PRESENT, look("z")), onlyIf(KeyCondition.PRESENT, look("u")));
+        world.nodes.moveClocks(WINDOW.dividedBy(2));
+        answerOf(world.commit(E, "t", onlyIf(KeyCondition.ABSENT, look("z")), put("u", "1")));
+        slow.run();
+
+        assertThat(failureOf(check).details()).containsEntry("failed", "if_present:0");
+    }
+
+    @Test
+    void anAtomicReadHasTheExpiryOfItsMoment() {
+        world.write(put("z", "1", WINDOW));
+        Runnable slow = world.park(D, ReadKey.class, "y");
+        var read = world.read(D, look("z"), look("y"));
+        ClientGet touch = new ClientGet(
+                "", Bytes.utf8("z"), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null, AGE);
+        var touched = world.nodes.router(E).get(touch, ConsensusWorld.TIMEOUT).toCompletableFuture();
+        answerOf(world.commit(E, "t", put("x", "1")));
+        int expirySeconds = answerOf(touched).siblings().get(0).expirySeconds();
+        answerOf(world.commit(E, "u", put("y", "after the touch")));
+        slow.run();
+
+        assertThat(textOf(answerOf(read).values())).isEqualTo("1 after the touch");
+        assertThat(answerOf(read).values().get(0).siblings().get(0).expirySeconds())
+                .isEqualTo(expirySeconds);
     }
 
     @Test

@@ -114,6 +114,7 @@ public final class StepCodec {
         } else if (answer instanceof KeySeen seen) {
             out.varint(SEEN);
             out.varint(seen.version());
+            out.varint(seen.expiryMillis());
             write(out, seen.present());
             write(out, seen.meets());
             write(out, seen.read());
@@ -135,7 +136,7 @@ public final class StepCodec {
             case ABSENT -> new Recorded(null, false);
             case RECORDED -> new Recorded(TransactionRecord.read(in), false);
             case TOO_LATE -> new Recorded(TransactionRecord.read(in), true);
-            case SEEN -> new KeySeen(number(in), flag(in), flag(in), read(in));
+            case SEEN -> new KeySeen(number(in), number(in), flag(in), flag(in), read(in));
             case NEEDS_LOCK -> NeedsLock.INSTANCE;
             default -> new Locked(number(in), result(in), read(in));
         };

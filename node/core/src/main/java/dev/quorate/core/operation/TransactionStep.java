@@ -204,10 +204,11 @@ public sealed interface TransactionStep {
      * To {@link ReadKey}.
      *
      * @param version of the value or the tombstone; 0 if the key has no record
+     * @param expiryMillis 0 if there is none
      * @param meets whether the condition holds
      * @param read null unless it was asked for
      */
-    record KeySeen(long version, boolean present, boolean meets, GetCommand.@Nullable GetAnswer read)
+    record KeySeen(long version, long expiryMillis, boolean present, boolean meets, GetCommand.@Nullable GetAnswer read)
             implements StepAnswer {
         public long presentVersion() {
             return present ? version : 0;

@@ -75,7 +75,7 @@ class StepCodecTest {
                 new TransactionStep.Recorded(committed(9, false), false),
                 new TransactionStep.Recorded(committed(9, true), false),
                 new TransactionStep.Locked(7, RESULT, null),
-                new TransactionStep.KeySeen(7, true, false, null),
+                new TransactionStep.KeySeen(7, 1_900_000_000_000L, true, false, null),
                 TransactionStep.NeedsLock.INSTANCE,
                 TransactionStep.StepDone.INSTANCE);
     }
@@ -116,7 +116,7 @@ class StepCodecTest {
                 .shown();
         var read = new TransactionStep.ReadKey(KeyCondition.ofValue(Bytes.utf8("two")), 1, true);
         var seen = new TransactionStep.KeySeen(
-                7, true, true, new GetAnswer(value, new Report(new NodeId(1), List.of(), 1, 1, List.of())));
+                7, 0, true, true, new GetAnswer(value, new Report(new NodeId(1), List.of(), 1, 1, List.of())));
 
         assertThat(new PeerRequest.TakeStep(KEY, read, 1).valueBytes()).isEqualTo(3);
         assertThat(new PeerReply.StepTaken(Result.of(seen)).valueBytes()).isGreaterThanOrEqualTo(4);

@@ -247,7 +247,11 @@ public final class RegisterCoordinator {
                 .meets(key, read.condition(), state)
                 .match(
                         meets -> Result.of(new TransactionStep.KeySeen(
-                                state.version(), state.isPresent(), meets, read.reads() ? valueOf(chosen) : null)),
+                                state.version(),
+                                state.expiryMillis(),
+                                state.isPresent(),
+                                meets,
+                                read.reads() ? valueOf(chosen) : null)),
                         Result::<StepAnswer>failed);
     }
 

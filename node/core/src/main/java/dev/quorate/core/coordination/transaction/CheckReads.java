@@ -128,14 +128,16 @@ final class CheckReads {
         }
     }
 
-    /** The version of a tombstone counts too, or a key that came and went would look unchanged. A value that expires keeps its version. */
-    private static boolean differ(KeySeen before, KeySeen after) {
-        return before.version() != after.version() || before.present() != after.present();
+    /** The version of a tombstone counts too, or a key that came and went would look unchanged. A value that expires keeps its version, and so does one that is touched. */
+    private boolean differ(KeySeen before, KeySeen after) {
+        return before.version() != after.version()
+                || before.present() != after.present()
+                || transaction.reads() && before.expiryMillis() != after.expiryMillis();
     }
 
     private @Nullable Failure judge(int position, KeySeen seen) {
         int index = indexes[position];
-        first[position] = new KeySeen(seen.version(), seen.present(), seen.meets(), null);
+        first[position] = new KeySeen(seen.version(), seen.expiryMillis(), seen.present(), seen.meets(), null);
         return seen.meets()
                 ? answers.accepted(
                         index,
