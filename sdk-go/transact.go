@@ -108,6 +108,6 @@ func outrun(refusal *Error, busy FailedAction) *Error {
 	err := newError(ReasonOverloaded, "other writers changed the key %q in bucket %s during the last run of this transaction, "+
 		"and no time is left for another; nothing was written; try again, allow more time, or change a busy number by "+
 		"an increment with a bound", busy.Key, busy.Bucket)
-	err.Key, err.Failed, err.RequestID = busy.Key, refusal.Failed, refusal.RequestID
+	err.Key, err.RequestID = busy.Key, refusal.RequestID
 	return err
 }

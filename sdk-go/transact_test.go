@@ -322,6 +322,7 @@ func TestPausesGrowUntilTheTimeIsTooShortForAnotherRun(t *testing.T) {
 		expectWithin(t, time.Since(began), 1994*ms, 1999*ms)
 		expectRefusal(t, failure, ReasonOverloaded)
 		expectEqual(t, failure.Key, "busy")
+		expectEqual(t, len(failure.Failed), 0)
 		expectEqual(t, f.client.Counters.TransactTimeouts.Load(), 1)
 	})
 }

@@ -310,7 +310,7 @@ class RoundsTest(ScriptedTestCase):
         starts: list[float] = []
         error = await self.error_of(self.script(lambda _: starts.append(self.time.now), self.get("a"), self.get("b"), self.put("a")))
         self.assertEqual((error.reason, error.key, error.retryable, error.outcome_unknown), ("OVERLOADED", "b", True, False))
-        self.assertEqual(([each.key for each in error.failed], error.request_id), (["b"], self.commits[-1].request_id.decode()))
+        self.assertEqual(([each.key for each in error.failed], error.request_id), ([], self.commits[-1].request_id.decode()))
         self.assertEqual(self.client.counters["transact_timeouts"], 1)
 
         round_seconds, deadline = 0.003, starts[0] + 5

@@ -255,7 +255,7 @@ void test('pauses grow until the time is too short for another run', async (cont
     },
     { timeout: 409e6 },
   );
-  await assert.rejects(busy, { reason: 'OVERLOADED', key: 'busy', outcomeUnknown: false });
+  await assert.rejects(busy, { reason: 'OVERLOADED', key: 'busy', failed: [], outcomeUnknown: false });
   assert.deepEqual(pauses.slice(0, 5), [4e6, 16e6, 64e6, 64e6, 64e6]);
   assert.equal(pauses[5], (409e6 - 218e6) / 4);
   assert.equal(session.counters.transactTimeouts, 1);

@@ -119,7 +119,7 @@ class _Rounds:
             place = f"last the key {changed.key!r} in bucket {changed.bucket}"
             advice = "allow more time, or change a busy number with a bounded increment"
             busy = QuorateError("OVERLOADED", f"{problem}, {place}; nothing was written; {advice}", changed.key)
-            busy.failed, busy.request_id = refusal.failed, refusal.request_id
+            busy.request_id = refusal.request_id
             raise busy
         self._sessions.client.counters["transact_repeats"] += 1
         return random.random() * min(factor * round_seconds, MAX_PAUSE_SHARE * seconds_left)

@@ -70,9 +70,9 @@ function changedRead(error: unknown): FailedAction | undefined {
   );
 }
 
-function outrun({ failed, requestId }: QuorateError, busy: FailedAction): QuorateError {
+function outrun({ requestId }: QuorateError, busy: FailedAction): QuorateError {
   const problem = `other writers changed the key ${nameOf(busy)} during the last run of this transaction, and no time is left for another`;
   const advice = 'try again, allow more time, or change a busy number by an increment with a bound';
   const error = new QuorateError('OVERLOADED', `${problem}; nothing was written; ${advice}`, busy.key);
-  return Object.assign(error, { failed, requestId });
+  return Object.assign(error, { requestId });
 }

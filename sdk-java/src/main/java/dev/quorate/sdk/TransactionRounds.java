@@ -182,8 +182,7 @@ final class TransactionRounds {
                 new QuorateException(Reason.OVERLOADED, message, true, false, List.of(), Map.of(), last),
                 message,
                 Map.of("runs", Integer.toString(rounds)),
-                new TransactionFacts(
-                        last.failed(), stale.key(), last.requestId().orElse(null)));
+                new TransactionFacts(List.of(), stale.key(), last.requestId().orElse(null)));
     }
 
     private static long millis(long nanos) {

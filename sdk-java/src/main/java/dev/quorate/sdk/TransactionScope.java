@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A put or a delete replaces the earlier change of its key, and increments add up. Any other combination on one key, such as a get after an increment,
  * fails with {@code REQUEST_INVALID}. So do options with a condition: read the key, and decide in the function.
  *
- * <p>A refused change fails the call even if the function catches the error. So does a failed read, unless a later get has read that key. The function must
+ * <p>Such a refusal fails the call even if the function catches the error. So does a failed read, unless a later get has read that key. The function must
  * wait for all its gets.
  */
 public final class TransactionScope {

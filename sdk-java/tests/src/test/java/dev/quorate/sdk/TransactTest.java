@@ -396,6 +396,7 @@ class TransactTest {
                 .isInstanceOfSatisfying(QuorateException.class, busy -> {
                     assertThat(busy.reason()).isEqualTo(Reason.OVERLOADED);
                     assertThat(busy.key()).contains("b");
+                    assertThat(busy.failed()).isEmpty();
                     assertThat(busy.retryable()).isTrue();
                     assertThat(busy.outcomeUnknown()).isFalse();
                 });
