@@ -35,7 +35,8 @@ type transactionClient struct {
 }
 
 func (c *transactionClient) perform(in transaction) transactionResult {
-	id := fmt.Appendf(nil, "%x", c.random.Uint64())
+	// Runs with the same seed in other buckets must not use an id again.
+	id := fmt.Appendf(nil, "%s-%x", c.bucket, c.random.Uint64())
 	result := transactionResult{outcome: noEffect}
 	var last *grpc.ClientConn
 	for began := time.Now(); time.Since(began) < retryFor; time.Sleep(retryPause) {

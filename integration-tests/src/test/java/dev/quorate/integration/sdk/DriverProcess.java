@@ -32,8 +32,12 @@ public final class DriverProcess implements SdkDriver {
 
     @Override
     public JsonObject perform(JsonObject step) throws IOException {
-        steps.write(step + "\n");
-        steps.flush();
+        try {
+            steps.write(step + "\n");
+            steps.flush();
+        } catch (IOException closed) {
+            throw new IOException("the driver has ended:\n" + complaints(), closed);
+        }
         String result = results.readLine();
         if (result == null) {
             throw new IOException("the driver has ended:\n" + complaints());
