@@ -22,6 +22,9 @@ final class FakeLocks {
     /** Runs when a pause is about to end, before the counts are taken. */
     volatile Runnable duringPause = () -> {};
 
+    /** Of the last call. */
+    volatile List<String> unread = List.of();
+
     volatile Runnable beforeCount = () -> {};
 
     private final Map<String, Bucket> buckets;
@@ -34,6 +37,7 @@ final class FakeLocks {
 
     PauseTransactionsResponse count(PauseTransactionsRequest request) {
         beforeCount.run();
+        unread = request.getUnreadNodesList();
         if (request.hasDuration()) {
             pauseSeconds.add(request.getDuration().getSeconds());
         } else if (request.getPauseId() != 0) {

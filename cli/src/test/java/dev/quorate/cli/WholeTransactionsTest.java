@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.kv.v1.BucketType;
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -146,7 +147,45 @@ class WholeTransactionsTest {
 
         source.feed.missingNodes.remove("n2");
         assertThat(create("tue --since mon").err()).contains("were paused for").doesNotContain("warning");
+        assertThat(source.locks.unread).containsExactly("n3");
         assertThat(restored("mon tue")).containsExactly("c");
+    }
+
+    @Test
+    @Tag("full")
+    void whileTwoNodesAreDownAnOptionGivesABackupThatSaysWhatItIs() {
+        moveTo("b");
+        atScan(1, () -> moveTo("c"));
+        source.feed.missingNodes.addAll(List.of("n2", "n3"));
+        assertThat(create("mon").err()).contains("all but 1 node", "--allow-partial-transactions");
+
+        assertThat(create("mon --allow-partial-transactions").err()).contains("was begun without");
+        assertThat(create("tue --allow-partial-transactions").exitCode()).isZero();
+        assertThat(on(target, "backup restore tue").err()).contains("can hold a part of a transaction");
+    }
+
+    @Test
+    @Tag("full")
+    void theRunThatRemovesStraySiblingsKeepsWhatClientsHaveWritten() {
+        moveTo("b");
+        atScan(8, () -> moveTo("c"));
+        create("mon");
+        var lost = FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered");
+        target.refusals.put("other", lost);
+        target.afterPut = () -> {
+            if (!target.values("carts", "c").isEmpty()
+                    && !target.values("default", "other").isEmpty()) {
+                target.unreadable.put("other", lost);
+            }
+        };
+        assertThat(on(target, "backup restore mon --parallel 1").err()).contains("--resume --all-owners");
+        target.afterPut = () -> {};
+        target.unreadable.clear();
+        target.store("carts", "b", "of a client");
+
+        assertThat(on(target, "backup restore mon --resume --all-owners").exitCode())
+                .isZero();
+        assertThat(target.values("carts", "b")).containsExactly("of a client");
     }
 
     @Test

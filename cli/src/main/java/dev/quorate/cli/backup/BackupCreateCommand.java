@@ -2,6 +2,7 @@ package dev.quorate.cli.backup;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import dev.quorate.cli.bulk.QuietBuckets;
 import dev.quorate.cli.bulk.TornTransactions;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Parameters;
         description = "Write all keys, buckets and users into a folder.",
         footer = {
             "",
-            "Each key is read once, from R owners, with all its siblings and their expiry. Different keys are read at"
+            "Each key is read from R owners, with all its siblings and their expiry. Different keys are read at"
                     + " different moments, but the backup holds each transaction wholly or not at all. For that it may pause"
                     + " transactions at its end, usually for less than a second. The right 'read *' is enough for the keys; users and most settings of buckets need an"
                     + " administrator. If the command stops early, the same command continues. Exits with 9 if siblings of a key are missing, if it cannot get whole transactions,"
@@ -77,6 +78,12 @@ final class BackupCreateCommand extends KvctlCommand {
             names = "--allow-missing-nodes",
             description = "Finish an increment while nodes are down. Changes that only they hold go into the next one.")
     private boolean allowMissingNodes;
+
+    @Option(
+            names = QuietBuckets.ALLOW,
+            description =
+                    "Neither follow nor pause transactions, so that the backup may hold a part of one. It then also succeeds while two nodes are down.")
+    private boolean allowsPartial;
 
     @Option(
             names = "--all-replicas",
@@ -122,13 +129,19 @@ final class BackupCreateCommand extends KvctlCommand {
         List<Endpoint> endpoints = Endpoint.of(options());
         Timestamp start = now();
         GetTopologyResponse cluster = cluster(endpoints);
-        whole = Levels.countLocks(cluster.getTopology());
+        whole = !allowsPartial && Levels.countLocks(cluster.getTopology());
         Manifest fresh = describe(start, cluster.getTopology(), endpoints, parent);
         Backup backup;
         List<String> torn;
         try (UnfinishedBackup unfinished = UnfinishedBackup.open(folder, fresh, firstCounts(fresh, endpoints))) {
             Backup before = unfinished.soFar();
             BucketSelection.requireSame(before.manifest(), fresh);
+            if (allowsPartial && !unfinished.firstCounts().isEmpty()) {
+                throw CommandFailure.precondition(
+                        folder + " holds an unfinished backup that was begun without " + QuietBuckets.ALLOW
+                                + "; nothing was written",
+                        "continue it in the same way, or name a new folder");
+            }
             keys.set(before.keys());
             if (!before.manifest().getId().equals(fresh.getId())) {
                 say("continuing the backup that began at " + before.start() + ", after "
@@ -235,15 +248,23 @@ final class BackupCreateCommand extends KvctlCommand {
         return "so far: " + Quantities.count(keys.get(), "change") + pace.remark();
     }
 
-    private static String nextStep(CommandFailure failure, Manifest fresh) {
+    private String nextStep(CommandFailure failure, Manifest fresh) {
         String again = "the backup is unfinished; the same command continues it";
         return switch (failure.exitCode()) {
-            case UNAVAILABLE -> again + BucketSelection.adviceWithoutANode(fresh);
+            case UNAVAILABLE ->
+                again
+                        + BucketSelection.adviceWithoutANode(fresh)
+                        + withoutTransactions("while two or more nodes are down");
+            case DENIED -> again + withoutTransactions("without the right 'read *'");
             case PARTIAL -> failure.nextStep() + "; " + again;
             case NOT_FOUND ->
                 "the backup is unfinished; if the bucket was dropped meanwhile, delete the folder, and begin again";
             default -> again;
         };
+    }
+
+    private String withoutTransactions(String when) {
+        return whole ? "; " + when + ", back up into a new folder with " + QuietBuckets.ALLOW : "";
     }
 
     /** A port that is down for a moment must not cost the backup its users and settings. */

@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -51,6 +53,8 @@ final class BackupEnd implements AutoCloseable {
     private final Consumer<String> messages;
     private final ConnectionPool connections;
     private final HeldFeeds held;
+    // The nodes that the passes have lacked since the last pause began.
+    private final Set<String> unread = new ConcurrentSkipListSet<>();
     private long longestPauseNanos;
     private int expiries;
 
@@ -142,8 +146,9 @@ final class BackupEnd implements AutoCloseable {
             PauseTransactionsRequest.Builder pause = request(ByteString.EMPTY).setPauseId(id);
             pause.getDurationBuilder().setSeconds(PAUSE_SECONDS.get(tries));
             ByteString beforePass = count(pause).getCounts();
+            unread.clear();
             passed = BucketSelection.names(pass(busy, maxPass, PassEnd.CAUGHT_UP));
-            counts = count(request(beforePass).setPauseId(id));
+            counts = count(request(beforePass).setPauseId(id).addAllUnreadNodes(unread));
             long pauseNanos =
                     Math.min(System.nanoTime() - beganNanos, TimeUnit.SECONDS.toNanos(PAUSE_SECONDS.get(tries)));
             longestPauseNanos = Math.max(longestPauseNanos, pauseNanos);
@@ -217,7 +222,8 @@ final class BackupEnd implements AutoCloseable {
             Feed feed = unfinished.feedOf(bucket.getName()).orElseThrow();
             long beganNanos = System.nanoTime();
             BooleanSupplier isLate = () -> System.nanoTime() - beganNanos >= maxPass.toNanos();
-            if (connections.use(cluster -> feedsOver(cluster).catchUp(feed, unfinished, pages, isLate)) == wanted) {
+            if (connections.use(cluster -> feedsOver(cluster).catchUp(feed, unfinished, pages, isLate, unread::addAll))
+                    == wanted) {
                 found.add(bucket);
             }
         });

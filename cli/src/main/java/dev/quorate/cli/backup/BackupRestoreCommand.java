@@ -123,12 +123,14 @@ final class BackupRestoreCommand extends KvctlCommand {
                                         .map(target -> target.saved().getType()))
                         .ifPresent(this::say);
             }
-            List<Piece> pieces = chain.pieces(targets.keySet());
-            Set<String> changed = BackupChain.bucketsOf(pieces.stream().filter(Piece::holdsChanges));
+
             RestoreJournal journal = new RestoreJournal(
                     UserFolders.state(terminal()),
                     backup.manifest().getId() + admin.topology().getClusterId() + targets.keySet() + as,
+                    allOwners,
                     this::say);
+            List<Piece> pieces = chain.pieces(toWrite(journal));
+            Set<String> changed = BackupChain.bucketsOf(pieces.stream().filter(Piece::holdsChanges));
             TimedTopology cluster;
             try (RotatingConnection first = connect(endpoints)) {
                 cluster = first.patiently(TimedTopology::of);
@@ -169,7 +171,11 @@ final class BackupRestoreCommand extends KvctlCommand {
                     pace.patiently(() -> BucketChanges.update(admin, bucket.getName(), bucket.getSettings()));
                 }
                 List<String> users = chosen.isEmpty() && !noUsers ? addUsers(admin, backup.manifest()) : List.of();
-                journal.delete();
+                if (unconfirmed > 0 && total.isComplete()) {
+                    journal.finish();
+                } else {
+                    journal.delete();
+                }
                 report(backup, users, unconfirmed);
                 chain.warnOfMissingData(this::say);
                 BucketWarnings.of(admin, List.copyOf(buckets.values())).forEach(this::say);
@@ -181,6 +187,19 @@ final class BackupRestoreCommand extends KvctlCommand {
             }
         }
         return total.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    /** A linearizable bucket has no stray siblings to remove, and its changes would undo what clients have written since the restore. */
+    private Set<String> toWrite(RestoreJournal journal) {
+        Set<String> names = new HashSet<>(targets.keySet());
+        targets.forEach((name, target) -> {
+            if (target.present() != null
+                    && Backup.isLinearizable(target.saved())
+                    && journal.hasFinished(target.present())) {
+                names.remove(name);
+            }
+        });
+        return names;
     }
 
     private void chooseTargets(Manifest manifest, List<Bucket> present) {

@@ -110,7 +110,7 @@ record FeedBackup(RotatingConnection cluster, boolean allowMissingNodes, boolean
 
     /** Writes the changes of an increment. If the feed no longer has them all, the bucket is left to the scans. */
     void write(Feed start, UnfinishedBackup unfinished, PageWriter pages) throws IOException, InterruptedException {
-        if (catchUp(start, unfinished, pages, () -> false) == PassEnd.EXPIRED) {
+        if (catchUp(start, unfinished, pages, () -> false, missing -> {}) == PassEnd.EXPIRED) {
             Bucket bucket = bucketOf(start, unfinished.soFar().manifest());
             Feed fresh = fromNow(bucket);
             unfinished.saveInFull(bucket, fresh);
@@ -118,8 +118,17 @@ record FeedBackup(RotatingConnection cluster, boolean allowMissingNodes, boolean
         }
     }
 
-    /** Writes the changes up to the present. */
-    PassEnd catchUp(Feed start, UnfinishedBackup unfinished, PageWriter pages, BooleanSupplier isLate)
+    /**
+     * Writes the changes up to the present.
+     *
+     * @param unread gets the nodes that its last page lacks
+     */
+    PassEnd catchUp(
+            Feed start,
+            UnfinishedBackup unfinished,
+            PageWriter pages,
+            BooleanSupplier isLate,
+            Consumer<List<String>> unread)
             throws IOException, InterruptedException {
         Bucket bucket = bucketOf(start, unfinished.soFar().manifest());
         try {
@@ -135,6 +144,9 @@ record FeedBackup(RotatingConnection cluster, boolean allowMissingNodes, boolean
                                 .addAllMissingNodes(withLocks(bucket) ? List.of() : page.getMissingNodesList())
                                 .build();
                         finished = page.getComplete() || endsWithoutNodes(page);
+                        if (finished) {
+                            unread.accept(page.getMissingNodesList());
+                        }
                     } while (!finished && pages.hasRoom(part) && !isLate.getAsBoolean());
                     unfinished.recordChanges(feed, part.finish(), finished);
                 }

@@ -29,8 +29,11 @@ final class RestoreJournal {
     private @Nullable Path file;
     private final RestoreProgress.Builder progress = RestoreProgress.newBuilder();
 
-    /** @param identity differs between restores */
-    RestoreJournal(@Nullable Path stateFolder, String identity, Consumer<String> messages) {
+    /**
+     * @param identity differs between restores
+     * @param allOwners whether this run may follow one that has finished
+     */
+    RestoreJournal(@Nullable Path stateFolder, String identity, boolean allOwners, Consumer<String> messages) {
         this.messages = messages;
         file = stateFolder == null
                 ? null
@@ -41,6 +44,9 @@ final class RestoreJournal {
                 recent = Files.getLastModifiedTime(file)
                         .toInstant()
                         .isAfter(Instant.now().minus(GOOD_FOR));
+                if (progress.getFinished() && !allOwners) {
+                    progress.clear();
+                }
             }
         } catch (IOException unusable) {
             progress.clear();
@@ -61,6 +67,17 @@ final class RestoreJournal {
         return recent && earlier(present) != null;
     }
 
+    /** Whether an earlier run has filled this very bucket to its end, so that clients may have written to it since. */
+    synchronized boolean hasFinished(Bucket present) {
+        return progress.getFinished() && earlier(present) != null;
+    }
+
+    /** The journal stays for the run with {@code --all-owners} that this one has asked for. */
+    synchronized void finish() {
+        progress.setFinished(true).clearDoneParts();
+        save();
+    }
+
     /** What was written may be gone: all parts are compared again. */
     synchronized void forgetParts() {
         progress.clearDoneParts();
@@ -71,6 +88,7 @@ final class RestoreJournal {
         if (!targets.stream().allMatch(this::continues)) {
             progress.clearDoneParts();
         }
+        progress.setFinished(targets.stream().allMatch(this::hasFinished));
         progress.clearTargets().addAllTargets(targets);
         save();
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 /** Makes sure that no transaction wrote to the buckets of an export or a copy, whose scan reads each key at its own moment (changes.md X14). */
 public final class QuietBuckets {
-    private static final String ALLOW = "--allow-partial-transactions";
+    public static final String ALLOW = "--allow-partial-transactions";
 
     @Option(
             names = ALLOW,

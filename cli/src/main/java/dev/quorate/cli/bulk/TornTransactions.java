@@ -15,9 +15,9 @@ public final class TornTransactions {
      */
     public static Optional<String> note(String what, Stream<BucketType> types) {
         return types.anyMatch(BucketType.BUCKET_TYPE_LINEARIZABLE::equals)
-                ? Optional.of(
-                        "note: " + what
-                                + " can hold a part of a transaction that ran while it was made below level 12. A snapshot cannot")
+                ? Optional.of("note: " + what
+                        + " can hold a part of a transaction that ran while it was made, below level 12 or with "
+                        + QuietBuckets.ALLOW + ". A snapshot cannot")
                 : Optional.empty();
     }
 }

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Takes a {@link LockCensus} of all members, and begins or ends their pause of transactions (changes.md X14 and X16). The count has a round of its own, since
@@ -55,7 +56,9 @@ final class LockPoll {
         if (request.duration().isZero()) {
             count.accept(reachable);
         } else {
-            Duration forPause = Collections.min(List.of(request.duration(), half));
+            // Members answer by half of the pause, so a silent one leaves some of it for the last pass.
+            Duration forPause =
+                    Collections.min(List.of(request.duration().multipliedBy(3).dividedBy(4), half));
             node.askAll(reachable, own, pause, forPause, paused -> count.accept(List.copyOf(paused.keySet())));
         }
     }
@@ -82,8 +85,11 @@ final class LockPoll {
                                 bucket.id(),
                                 bucket.n(),
                                 census.hasLocks(bucket.id()),
-                                request.since().stream()
-                                        .map(earlier -> census.wasQuiet(bucket.id(), earlier))
+                                IntStream.range(0, request.since().size())
+                                        .mapToObj(index -> census.wasQuiet(
+                                                bucket.id(),
+                                                request.since().get(index),
+                                                index == request.since().size() - 1 ? request.unread() : List.of()))
                                         .toList()))
                         .toList());
     }

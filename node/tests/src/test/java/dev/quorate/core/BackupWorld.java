@@ -45,7 +45,7 @@ final class BackupWorld {
     CompletableFuture<Result<PauseAnswer>> send(long pauseId, Duration duration, LockCensus... since) {
         return world.nodes
                 .router(E)
-                .pause(new ClientPause(List.of(), List.of(since), pauseId, duration), ConsensusWorld.TIMEOUT)
+                .pause(new ClientPause(List.of(), List.of(since), List.of(), pauseId, duration), ConsensusWorld.TIMEOUT)
                 .toCompletableFuture();
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.core.operation;
 
+import dev.quorate.core.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 
@@ -8,10 +9,12 @@ import java.util.List;
  *
  * @param buckets names; empty for all
  * @param since earlier ones, with which it is compared
+ * @param unread the members whose change logs the client has not read since the last of those
  * @param pauseId 0 if the call only counts
  * @param duration zero ends the pause after the count
  */
-public record ClientPause(List<String> buckets, List<LockCensus> since, long pauseId, Duration duration) {
+public record ClientPause(
+        List<String> buckets, List<LockCensus> since, List<NodeId> unread, long pauseId, Duration duration) {
     public static final Duration LONGEST = Duration.ofSeconds(8);
 
     /** One for the scans, and one for the last pass over the feeds. */

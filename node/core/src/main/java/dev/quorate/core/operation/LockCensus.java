@@ -4,6 +4,7 @@ import dev.quorate.core.model.ByteReader;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -32,8 +33,12 @@ public record LockCensus(
         return members.values().stream().anyMatch(member -> member.in(bucketId) > 0);
     }
 
-    /** If so, each transaction that committed before this census had locked its keys of that bucket before the earlier one. */
-    public boolean wasQuiet(int bucketId, LockCensus earlier) {
+    /**
+     * If so, each transaction that committed before this census had locked its keys of that bucket before the earlier one.
+     *
+     * @param unread members that count as missing, since the locks that they have counted were not read from their logs
+     */
+    public boolean wasQuiet(int bucketId, LockCensus earlier, List<NodeId> unread) {
         SortedSet<NodeId> unknown = new TreeSet<>(members.keySet());
         unknown.addAll(missing);
         unknown.addAll(earlier.members.keySet());
@@ -48,6 +53,7 @@ public record LockCensus(
                 unknown.remove(member.getKey());
             }
         }
+        unknown.addAll(unread);
         // Each lock is on a majority of its owners, of which at least one must have counted throughout. Two missing
         // members could be its proposer and the owner that completes the majority.
         int n = replicas.getOrDefault(bucketId, 1);

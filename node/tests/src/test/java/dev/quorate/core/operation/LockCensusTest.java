@@ -3,6 +3,7 @@ package dev.quorate.core.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,6 +25,12 @@ class LockCensusTest {
             }
         }
 
-        assertThat(census.wasQuiet(BUCKET, census)).isEqualTo(quiet);
+        assertThat(census.wasQuiet(BUCKET, census, List.of())).isEqualTo(quiet);
+        assertThat(census.wasQuiet(BUCKET, census, List.copyOf(census.missing())))
+                .as("with the same members unread")
+                .isEqualTo(quiet);
+        assertThat(census.wasQuiet(BUCKET, census, List.of(new NodeId(5))))
+                .as("with another member unread")
+                .isEqualTo(n > 1 && missing == 0);
     }
 }

@@ -50,7 +50,17 @@ final class BackupCallCodec {
                 return invalid("since", "it is damaged; send the counts of an earlier answer unchanged");
             }
         }
-        return Result.of(new ClientPause(List.copyOf(request.getBucketsList()), since, request.getPauseId(), duration));
+        List<NodeId> unread;
+        try {
+            unread = request.getUnreadNodesList().stream()
+                    .map(NodeId::parse)
+                    .distinct()
+                    .toList();
+        } catch (IllegalArgumentException noId) {
+            return invalid("unread_nodes", String.valueOf(noId.getMessage()));
+        }
+        return Result.of(
+                new ClientPause(List.copyOf(request.getBucketsList()), since, unread, request.getPauseId(), duration));
     }
 
     static void paused(FieldWriter out, ClientPause.PauseAnswer answer) {

@@ -37,6 +37,15 @@ class BackupCallCodecTest {
     }
 
     @Test
+    void unreadNodesAreIds() {
+        var request = PauseTransactionsRequest.newBuilder().addUnreadNodes("n2");
+        assertThat(refusedField(BackupCallCodec.pause(request.build()))).isEqualTo("valid");
+        assertThat(refusedField(
+                        BackupCallCodec.pause(request.addUnreadNodes("2").build())))
+                .isEqualTo("unread_nodes");
+    }
+
+    @Test
     void aHoldNamesItsBackup() {
         assertThat(refusedField(BackupCallCodec.hold(HoldChangesRequest.getDefaultInstance())))
                 .isEqualTo("backup_id");
