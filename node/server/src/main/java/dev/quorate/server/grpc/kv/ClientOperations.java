@@ -5,7 +5,6 @@ import dev.quorate.core.NodeCore;
 import dev.quorate.core.Router;
 import dev.quorate.core.Shard;
 import dev.quorate.core.fitness.FitnessMonitor;
-import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
@@ -16,28 +15,21 @@ import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.operation.Mutation;
-import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.runtime.WaitingRead;
 import dev.quorate.server.access.Denial;
-import dev.quorate.server.grpc.CallAdvice;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.Admission;
 import dev.quorate.server.grpc.calls.CallContext;
-import dev.quorate.server.grpc.calls.ClientConnection;
 import dev.quorate.server.grpc.monitoring.HotKeys;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes clients' operations of all kinds of calls to core: with rights, admission, latency, and a status for each failure. */
+/** Passes clients' operations of all kinds of calls to the {@link OperationRunner}, if they are valid and their user has the right. */
 public final class ClientOperations {
     /** Receives the outcome: exactly one call, on the loop, perhaps before the operation's method returns. */
     interface Recipient<A> {
@@ -59,117 +51,33 @@ public final class ClientOperations {
         }
     }
 
-    private interface Operation<A> {
-        CompletionStage<Result<A>> start(@Nullable Duration timeout);
-    }
-
-    /** It counts by its keys, in a window of its own. */
-    private record TransactionOperation(Router router, ClientTransaction request)
-            implements Operation<ClientTransaction.TransactionAnswer> {
-        @Override
-        public CompletionStage<Result<ClientTransaction.TransactionAnswer>> start(@Nullable Duration timeout) {
-            return router.transact(request, timeout);
-        }
-    }
-
-    private enum OperationKind {
-        GET("get"),
-        TOUCH("get"),
-        PUT("put"),
-        DELETE("delete"),
-        INCREMENT("increment"),
-        UPDATE_SET("update_set"),
-        TRANSACT_WRITE("transact_write"),
-        TRANSACT_GET("transact_get"),
-        QUERY("query"),
-        SCAN("scan"),
-        CHANGES("changes"),
-        PAUSE("pause_transactions"),
-        HOLD("hold_changes");
-
-        private final String logName;
-
-        OperationKind(String logName) {
-            this.logName = logName;
-        }
-
-        boolean writes() {
-            return !isGet() && this != TRANSACT_GET && this != QUERY && !isPage();
-        }
-
-        boolean isGet() {
-            return this == GET || this == TOUCH;
-        }
-
-        CallAdvice.Effect effect() {
-            return switch (this) {
-                case GET, QUERY, SCAN -> CallAdvice.Effect.READ;
-                case TOUCH, CHANGES, TRANSACT_GET, PAUSE, HOLD -> CallAdvice.Effect.FIXED_READ;
-                case TRANSACT_WRITE -> CallAdvice.Effect.TRANSACTION;
-                case PUT, DELETE -> CallAdvice.Effect.REPLACE;
-                case INCREMENT -> CallAdvice.Effect.INCREMENT;
-                case UPDATE_SET -> CallAdvice.Effect.CHANGE_SET;
-            };
-        }
-
-        /** Such a page, or a call of a backup, may wait for long on purpose, which the page of a query never does. */
-        boolean isPage() {
-            return this == SCAN || this == CHANGES || this == PAUSE || this == HOLD;
-        }
-
-        static OperationKind of(ClientWrite write) {
-            if (write.mutation() == null) {
-                return write.value() == null ? DELETE : PUT;
-            }
-            return write.mutation() instanceof Mutation.Increment ? INCREMENT : UPDATE_SET;
-        }
-    }
-
     private final Router router;
     private final Shard shard;
     private final HotKeys hotKeys;
-    private final SlowRequests slowRequests;
     private final ServerContext context;
     private final Admission admission;
+    private final OperationRunner runner;
     private final Redirects redirects;
     private final Duration maxTimeout;
-    private final Metrics.Histogram getNanos;
-    private final Metrics.Histogram writeNanos;
-    private final Metrics.Histogram transactionNanos;
-    private final Metrics.Histogram queryNanos;
-    private final Metrics.Histogram scanNanos;
-    private final Metrics.Histogram changesNanos;
     private final Metrics.Counter failures;
-    private final Metrics.Counter unavailable;
     private final Metrics.Counter overloaded;
     private final Metrics.Counter sentAway;
-    private final Metrics.Counter readsWaited;
 
     public ClientOperations(
             ServerContext context, NodeCore core, Admission admission, HotKeys hotKeys, SlowRequests slowRequests) {
         Metrics metrics = context.metrics();
         this.hotKeys = hotKeys;
-        this.slowRequests = slowRequests;
+
         this.router = core.router(context.loop().index());
         this.shard = core.shards().get(context.loop().index());
         this.context = context;
+        this.runner = new OperationRunner(context, shard, admission, hotKeys, slowRequests);
         this.admission = admission;
         this.redirects = new Redirects(shard::sendsAway, context.clock()::nanos);
         this.maxTimeout = shard.replica().config().maxTimeout();
-        this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
-        this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
-        this.transactionNanos =
-                metrics.histogram("client_transaction_nanos", "Duration of transactions and atomic reads");
-        this.queryNanos = metrics.histogram("client_query_nanos", "Duration of pages of queries");
-        this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
-        this.changesNanos =
-                metrics.histogram("client_changes_nanos", "Duration of pages of change feeds, with their wait");
-        this.failures = metrics.counter("client_failures_total", "Failed client operations");
-        this.unavailable =
-                metrics.counter("client_unavailable_total", "Operations failed: too few replicas answered in time");
+        this.failures = OperationRunner.failures(metrics);
         this.sentAway = metrics.counter(
                 "client_redirects_total", "Operations of clients that ignore shares, refused: the node limps");
-        this.readsWaited = metrics.counter("client_reads_waited_total", "Times that a read had to wait for memory");
         this.overloaded = Admission.overloaded(metrics);
     }
 
@@ -196,7 +104,7 @@ public final class ClientOperations {
             Recipient<ClientAnswer> recipient) {
         ClientGet get = valid(request, recipient);
         if (get != null && passes(call.credential().objectionTo(get), recipient)) {
-            run(
+            runner.run(
                     call,
                     get.touch() == null ? OperationKind.GET : OperationKind.TOUCH,
                     get.bucket(),
@@ -219,7 +127,7 @@ public final class ClientOperations {
                 call.repeated() ? request.match(KvCodec::repeated, Result::<ClientWrite>failed) : request, recipient);
         if (write != null && passes(call.credential().objectionTo(write), recipient)) {
             ClientWrite aged = call.repeated() ? write : CallAges.completed(write, call.userAgent(), maxTimeout);
-            run(
+            runner.run(
                     call,
                     OperationKind.of(write),
                     write.bucket(),
@@ -240,7 +148,7 @@ public final class ClientOperations {
             Recipient<ClientQuery.QueryAnswer> recipient) {
         ClientQuery query = valid(request, recipient);
         if (query != null && passes(call.credential().objectionTo(query), recipient)) {
-            run(
+            runner.run(
                     call,
                     OperationKind.QUERY,
                     query.bucket(),
@@ -261,7 +169,7 @@ public final class ClientOperations {
             Recipient<ClientScan.ScanAnswer> recipient) {
         ClientScan scan = valid(request, recipient);
         if (scan != null && passes(call.credential().objectionTo(scan), recipient)) {
-            run(
+            runner.run(
                     call,
                     OperationKind.SCAN,
                     scan.bucket() == null ? "" : scan.bucket(),
@@ -282,7 +190,7 @@ public final class ClientOperations {
             Recipient<ClientChanges.ChangesAnswer> recipient) {
         ClientChanges changes = valid(request, recipient);
         if (changes != null && passes(call.credential().objectionTo(changes), recipient)) {
-            run(
+            runner.run(
                     call,
                     OperationKind.CHANGES,
                     changes.bucket(),
@@ -311,12 +219,12 @@ public final class ClientOperations {
                 .skip(1)
                 .limit(ClientTransaction.MAX_ACTIONS)
                 .forEach(action -> hotKeys.note(action.bucket(), action.key(), action.write() != null));
-        run(
+        runner.run(
                 call,
                 transaction.reads() ? OperationKind.TRANSACT_GET : OperationKind.TRANSACT_WRITE,
                 actions.isEmpty() ? "" : actions.get(0).bucket(),
                 actions.isEmpty() ? null : actions.get(0).key(),
-                new TransactionOperation(router, transaction),
+                new OperationRunner.TransactionOperation(router, transaction),
                 timeout,
                 requestBytes,
                 recipient);
@@ -331,7 +239,7 @@ public final class ClientOperations {
             Recipient<ClientPause.PauseAnswer> recipient) {
         ClientPause pause = valid(request, recipient);
         if (pause != null && passes(call.credential().objectionTo(pause), recipient)) {
-            run(
+            runner.run(
                     call,
                     OperationKind.PAUSE,
                     "",
@@ -352,7 +260,15 @@ public final class ClientOperations {
             Recipient<ClientHold.HoldAnswer> recipient) {
         ClientHold hold = valid(request, recipient);
         if (hold != null && passes(call.credential().objectionToHold(), recipient)) {
-            run(call, OperationKind.HOLD, "", null, left -> router.hold(hold, left), timeout, requestBytes, recipient);
+            runner.run(
+                    call,
+                    OperationKind.HOLD,
+                    "",
+                    null,
+                    left -> router.hold(hold, left),
+                    timeout,
+                    requestBytes,
+                    recipient);
         }
     }
 
@@ -386,7 +302,7 @@ public final class ClientOperations {
 
     /** Refuses an operation for which the queue of its connection has no memory. */
     void refuseForMemory(CallContext call, Recipient<?> recipient) {
-        refuse(admission.refuse(call.connection()), recipient);
+        runner.refuse(admission.refuse(call.connection()), recipient);
     }
 
     /** A message for a pipeline with this node's load and share, and the times from which a client computes the windows of its attempts. */
@@ -426,7 +342,7 @@ public final class ClientOperations {
         if (request instanceof Result.Answered<Q> decoded) {
             return decoded.answer();
         }
-        refuse(((Result.Failed<Q>) request).failure(), recipient);
+        runner.refuse(((Result.Failed<Q>) request).failure(), recipient);
         return null;
     }
 
@@ -436,300 +352,5 @@ public final class ClientOperations {
             recipient.failed(StatusMapping.of(denial));
         }
         return denial == null;
-    }
-
-    private void refuse(Failure failure, Recipient<?> recipient) {
-        refuse(failure, StatusMapping.of(failure), recipient);
-    }
-
-    private void refuse(Failure failure, Status status, Recipient<?> recipient) {
-        if (isOverload(failure)) {
-            overloaded.increment();
-        }
-        failures.increment();
-        if (failure.kind().nothingWritten()) {
-            recipient.refused(status);
-        } else {
-            recipient.failed(status);
-        }
-    }
-
-    /** An attempt can miss its window on an idle node too, so that must raise no alert and add no node. */
-    private static boolean isOverload(Failure failure) {
-        return failure.kind() == Failure.Kind.OVERLOADED && failure.neededMillis() == 0;
-    }
-
-    /** @param key the prefix of a query; null for a page of a scan or a change feed */
-    private <A> void run(
-            CallContext call,
-            OperationKind kind,
-            String bucket,
-            @Nullable Bytes key,
-            Operation<A> operation,
-            @Nullable Duration timeout,
-            long requestBytes,
-            Recipient<A> recipient) {
-        if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
-            refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), recipient);
-            return;
-        }
-
-        if (key != null && kind == OperationKind.QUERY) {
-            hotKeys.noteQuery(bucket, key);
-        } else if (key != null) {
-            hotKeys.note(bucket, key, kind.writes());
-        }
-        ClientConnection from = call.connection();
-        long startNanos = context.clock().nanos();
-        if (kind.isGet() && admission.lacksMemory(from)) {
-            new DeferredRead<>(
-                            call,
-                            timeout,
-                            requestBytes,
-                            recipient,
-                            startNanos,
-                            (left, to) -> run(call, kind, bucket, key, operation, left, requestBytes, to))
-                    .await(0);
-            return;
-        }
-        Failure refused = admission.objectionTo(from);
-        if (refused != null) {
-            refuse(refused, recipient);
-            return;
-        }
-
-        from.began(call.streamed());
-        if (operation instanceof TransactionOperation transaction) {
-            from.queue().transactionBegan(transaction.request.weight());
-        } else if (!kind.isPage()) {
-            from.queue().began();
-        }
-        context.capacity().hold(requestBytes);
-        CompletionStage<Result<A>> stage;
-        long heldBefore = context.capacity().heldBytes();
-        try {
-            stage = operation.start(timeout);
-        } catch (RuntimeException thrown) {
-            count(kind, ended(call, kind, operation, startNanos, requestBytes), null);
-            failures.increment();
-            recipient.failed(context.defects().report(kind.logName, thrown));
-            return;
-        }
-        // The local value, which core keeps until the other replicas have answered.
-        long read = Math.max(0, context.capacity().heldBytes() - heldBefore);
-        from.read(read);
-        var unused = stage.whenComplete((result, thrown) -> {
-            try {
-                long refusedBytes = result instanceof Result.Failed<A> failed
-                        ? failed.failure().valueBytes()
-                        : 0;
-                boolean waits = refusedBytes > 0 && kind.isGet() && isOverload(((Result.Failed<A>) result).failure());
-                long nanos = ended(call, kind, operation, startNanos, requestBytes);
-                from.read(-read);
-                if (result instanceof Result.Answered<A> answered) {
-                    from.answered(bytesOf(answered.answer()));
-                } else if (refusedBytes > 0) {
-                    // Else a client whose reads are all refused for their size would never be slowed down.
-                    from.answered(refusedBytes);
-                }
-                if (waits) {
-                    new DeferredRead<>(
-                                    call,
-                                    timeout,
-                                    requestBytes,
-                                    recipient,
-                                    startNanos,
-                                    (left, to) -> run(call, kind, bucket, key, operation, left, requestBytes, to))
-                            .await(refusedBytes);
-                    return;
-                }
-                count(kind, nanos, result);
-                if (slowRequests.isSlow(nanos) && key != null && result != null) {
-                    slowRequests.log(kind.logName, bucket, key, nanos, result, call.traceparent());
-                }
-                tell(call, kind, bucket, result, thrown, recipient);
-            } catch (RuntimeException | Error defect) {
-                // The stage would hide it, and the client would wait for its deadline.
-                recipient.failed(context.defects().report(kind.logName, defect));
-            }
-        });
-    }
-
-    /** A get that waits for memory, since its client could not know the size of the value. It is the recipient of its own further starts. */
-    private final class DeferredRead<A> implements WaitingRead.PendingRead, Recipient<A> {
-        private final CallContext call;
-        private final BiConsumer<@Nullable Duration, Recipient<A>> again;
-        private final @Nullable Duration timeout;
-        private final long requestBytes;
-        private final Recipient<A> recipient;
-        private final long startedNanos;
-        private long valueBytes;
-
-        DeferredRead(
-                CallContext call,
-                @Nullable Duration timeout,
-                long requestBytes,
-                Recipient<A> recipient,
-                long startedNanos,
-                BiConsumer<@Nullable Duration, Recipient<A>> again) {
-            DeferredRead<A> earlier = recipient instanceof DeferredRead<A> read ? read : null;
-            this.call = call;
-            this.again = again;
-            this.requestBytes = requestBytes;
-            this.timeout = earlier == null ? timeout : earlier.timeout;
-            this.recipient = earlier == null ? recipient : earlier.recipient;
-            this.startedNanos = earlier == null ? startedNanos : earlier.startedNanos;
-        }
-
-        /** @param bytes of the value; 0 if it was not read */
-        void await(long bytes) {
-            valueBytes = bytes;
-            readsWaited.increment();
-            recipient.waits(true);
-            WaitingRead.enter(call.connection().queue(), context.clock(), this, requestBytes);
-        }
-
-        @Override
-        public String user() {
-            return call.userName();
-        }
-
-        @Override
-        public long startedNanos() {
-            return startedNanos;
-        }
-
-        @Override
-        public @Nullable Duration timeout() {
-            return timeout;
-        }
-
-        @Override
-        public boolean hasRoom() {
-            return admission.hasRoomForRead(call.connection(), valueBytes);
-        }
-
-        @Override
-        public void start(@Nullable Duration left) {
-            recipient.waits(false);
-            again.accept(left, this);
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return recipient.isCancelled();
-        }
-
-        @Override
-        public void refuse() {
-            recipient.waits(false);
-            Failure failure = admission.refuse(call.connection());
-            ClientOperations.this.refuse(
-                    valueBytes == 0 ? failure : failure.with(Failure.VALUE_BYTES, valueBytes), recipient);
-        }
-
-        @Override
-        public void answered(A answer) {
-            recipient.answered(answer);
-        }
-
-        @Override
-        public void failed(Status status) {
-            recipient.failed(status);
-        }
-
-        @Override
-        public void refused(Status status) {
-            recipient.refused(status);
-        }
-    }
-
-    private <A> void tell(
-            CallContext call,
-            OperationKind kind,
-            String bucketName,
-            @Nullable Result<A> result,
-            @Nullable Throwable thrown,
-            Recipient<A> recipient) {
-        if (result instanceof Result.Answered<A> answered) {
-            recipient.answered(answered.answer());
-        } else if (result instanceof Result.Failed<A> failed) {
-            switch (failed.failure().kind()) {
-                case QUORUM_NOT_MET, NOT_ENOUGH_REPLICAS_ALIVE, DEADLINE -> unavailable.increment();
-                default -> {}
-            }
-            Failure shown = Permissions.shownTo(
-                    call.credential().user(), failed.failure().without(Failure.REPLICA_TIMES));
-            if (shown.kind() == Failure.Kind.STORAGE_FULL) {
-                shown = StatusMapping.withWaitingCollection(
-                        shown, shard.collector().status());
-            }
-            Bucket bucket = shard.replica().keyspace().bucket(bucketName);
-            CallAdvice advice = new CallAdvice(kind.effect(), bucket == null ? null : bucket.type());
-            refuse(shown, StatusMapping.of(shown, advice), recipient);
-        } else {
-            failures.increment();
-            recipient.failed(context.defects()
-                    .report(kind.logName, thrown == null ? new IllegalStateException("no result") : thrown));
-        }
-    }
-
-    private void count(OperationKind kind, long nanos, @Nullable Result<?> result) {
-        latencyOf(kind).record(nanos);
-        if (result instanceof Result.Failed<?> failed && isOverload(failed.failure())) {
-            context.capacity().punctuality().refused();
-        } else if (!kind.isPage() && kind != OperationKind.QUERY) {
-            // A large query takes long on an idle node too, so its time does not show a lack of nodes.
-            context.capacity().punctuality().answeredAfter(nanos);
-        }
-    }
-
-    /** Returns the duration. */
-    private long ended(
-            CallContext call, OperationKind kind, Operation<?> operation, long startNanos, long requestBytes) {
-        long nanos = context.clock().nanos() - startNanos;
-        context.capacity().hold(-requestBytes);
-        call.connection().ended(call.streamed());
-        if (operation instanceof TransactionOperation transaction) {
-            call.connection().queue().transactionEnded(transaction.request.weight(), nanos);
-        } else if (!kind.isPage()) {
-            call.connection().queue().ended(nanos);
-        }
-        return nanos;
-    }
-
-    private Metrics.Histogram latencyOf(OperationKind kind) {
-        return switch (kind) {
-            case GET, TOUCH -> getNanos;
-            case PUT, DELETE, INCREMENT, UPDATE_SET -> writeNanos;
-            case TRANSACT_WRITE, TRANSACT_GET -> transactionNanos;
-            case QUERY -> queryNanos;
-            case SCAN -> scanNanos;
-            case CHANGES, PAUSE, HOLD -> changesNanos;
-        };
-    }
-
-    private static long bytesOf(Object answer) {
-        if (answer instanceof ClientTransaction.TransactionAnswer transaction) {
-            return transaction.valueBytes();
-        }
-        if (answer instanceof ClientQuery.QueryAnswer page) {
-            return bytesOfAll(page.keys());
-        }
-        if (answer instanceof ClientScan.ScanAnswer page) {
-            return bytesOfAll(page.keys());
-        }
-        if (answer instanceof ClientChanges.ChangesAnswer page) {
-            return bytesOfAll(page.keys());
-        }
-        return answer instanceof ClientAnswer ofKey ? ofKey.valueBytes() : 0;
-    }
-
-    private static long bytesOfAll(List<ClientScan.ScannedKey> keys) {
-        long bytes = 0;
-        for (ClientScan.ScannedKey key : keys) {
-            bytes += key.bytes();
-        }
-        return bytes;
     }
 }
