@@ -29,7 +29,7 @@
 #   MVNW_VERBOSE - true: enable verbose log; debug: trace the mvnw script; others: silence the output
 #
 # One change from the script as published: where Maven cannot be downloaded (see use_installed_maven), an mvn of at
-# least 3.8.7 on the PATH does the work, so that a machine without a route to the repository can still build offline.
+# least 3.10.0 on the PATH does the work, so that a machine without a route to the repository can still build offline.
 # ----------------------------------------------------------------------------
 
 set -euf
@@ -106,8 +106,8 @@ use_installed_maven() {
   shift
   installed="$(command -v mvn)" || die "$reason"
   version="$("$installed" --version 2>/dev/null | sed -n 's/^[^A]*Apache Maven \([0-9.]*\).*/\1/p')"
-  newest="$(printf '%s\n' 3.8.7 "${version:-0}" | sort -t. -k1,1n -k2,2n -k3,3n | tail -n 1)"
-  [ "${version:-0}" = "$newest" ] || die "$reason; the mvn on the PATH is ${version:-unknown}, and 3.8.7 or newer is needed"
+  newest="$(printf '%s\n' 3.10.0 "${version:-0}" | sort -t. -k1,1n -k2,2n -k3,3n | tail -n 1)"
+  [ "${version:-0}" = "$newest" ] || die "$reason; the mvn on the PATH is ${version:-unknown}, and 3.10.0 or newer is needed"
   printf %s\\n "$reason; going on with Maven $version of $installed" >&2
   clean
   exec "$installed" "$@"

@@ -46,44 +46,44 @@
     <maven.test.skip>false</maven.test.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The code generator's executables are missing on Central from 1.84.0 to 1.85.1; older generated code runs on a newer runtime. -->
-    <grpc-codegen.version>1.83.1</grpc-codegen.version>
-    <!-- Not part of the BOM's version: the newest present on Central. -->
-    <grpc-testing.version>1.83.0</grpc-testing.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <grpc.version>1.86.0</grpc.version>
+    <grpc-codegen.version>${grpc.version}</grpc-codegen.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- The oldest that programs may use beside the SDK; OwnProjectIT does. sdk-java/README.md names them. -->
     <protobuf.oldest>3.25.9</protobuf.oldest>
     <grpc.oldest>1.60.0</grpc.oldest>
     <!-- OwnProjectIT also uses the SDK beside the libraries that this version manages. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <jackson.version>3.3.0</jackson.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <jackson.version>3.3.1</jackson.version>
+    <!-- The one that gRPC asks for. Later ones need Protobuf 4, and the SDK must work with protobuf.oldest. -->
     <common-protos.version>2.64.1</common-protos.version>
-    <gson.version>2.14.0</gson.version>
-    <errorprone-annotations.version>2.50.0</errorprone-annotations.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <zstd-jni.version>1.5.7-28</zstd-jni.version>
+    <gson.version>2.15.0</gson.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <jedis.version>8.0.2</jedis.version>
+    <!-- The newest whose native libraries, lua51-platform, are on Central. -->
     <luajava.version>4.0.2</luajava.version>
     <picocli.version>4.7.7</picocli.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.9</asm.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <cassandra-driver.version>3.12.1</cassandra-driver.version>
     <jmh.version>1.37</jmh.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ycsb.version>0.17.0</ycsb.version>
-    <htrace.version>4.1.0-incubating</htrace.version>
+    <htrace.version>4.2.0-incubating</htrace.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- For JDK 17, on which no later Error Prone runs. The profile newer-jdk has the latest. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <!-- Without "try": closing a node or a process waits for its end, so close() may throw InterruptedException, and some resources only mark a scope. -->
@@ -100,9 +100,9 @@
     -->
     <errorprone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:FutureReturnValueIgnored:ERROR -Xep:ArrayRecordComponent:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:AnnotateFormatMethod:OFF -Xep:EnumOrdinal:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StaticAssignmentOfThrowable:OFF -Xep:LongDoubleConversion:OFF -Xep:RedundantControlFlow:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:DoNotCallSuggester:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF -Xep:UnnecessaryMethodReference:OFF</errorprone.checks>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <spotless-plugin.version>3.11.0</spotless-plugin.version>
-    <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
-    <surefire.version>3.6.1</surefire.version>
+    <spotless-plugin.version>3.12.0</spotless-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+    <surefire.version>3.7.0</surefire.version>
     <!-- LMDB's direct-buffer proxy reaches into these. -->
     <jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</jvm.flags>
     <!-- A laptop runs Maven, this JVM and the processes that a test starts side by side. -->
@@ -190,7 +190,6 @@
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone-annotations.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-testing</artifactId><version>${grpc-testing.version}</version></dependency>
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>${lmdbjava.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd-jni.version}</version></dependency>
@@ -261,7 +260,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -348,7 +347,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -359,7 +358,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -370,7 +369,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <executions>
             <!-- For OwnProjectIT, which uses the artifacts as a program elsewhere would, and then deletes them. -->
             <execution>
@@ -419,7 +418,7 @@
             <configuration>
               <rules>
                 <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10.0,)</version></requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -510,6 +509,14 @@
       <activation><property><name>maven.test.skip</name></property></activation>
       <modules><module>testing/all</module></modules>
       <properties><totals.phase>none</totals.phase></properties>
+    </profile>
+    <profile>
+      <id>newer-jdk</id>
+      <activation><jdk>[21,)</jdk></activation>
+      <properties>
+        <errorprone.version>2.54.0</errorprone.version>
+        <nullaway.version>0.14.4</nullaway.version>
+      </properties>
     </profile>
     <!-- Older versions of macOS have no C.UTF-8. -->
     <profile>

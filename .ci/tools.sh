@@ -8,8 +8,6 @@ valkey_version=$(<benchmarks/valkey-version)
 # Prints the Debian packages of the tools that are missing.
 missing_packages() {
     has "${jdk}javac" || echo default-jdk-headless
-    python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
-    has go || echo golang-go
     has ip || echo iproute2
     has mkfs.ext4 || echo e2fsprogs
     has mkfs.btrfs || echo btrfs-progs
@@ -18,13 +16,27 @@ missing_packages() {
     [ -e /usr/share/i18n/locales/de_DE ] || echo locales
     pkg-config --exists grpc++ 2>/dev/null || echo libgrpc++-dev
     local tool
-    for tool in chromium curl g++ git haproxy npm openssl pkg-config shellcheck; do
+    for tool in chromium curl g++ git haproxy openssl pkg-config shellcheck; do
         has "$tool" || echo "$tool"
     done
 }
 
 has() {
     command -v "$1" >/dev/null
+}
+
+# The Python, Go and Node.js of Debian 12 are too old for the SDKs.
+has_python() {
+    python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null
+}
+
+# An older Go that can fetch the toolchain of go.mod will do.
+has_go() {
+    go -C sdk-go list -m >/dev/null 2>&1
+}
+
+has_node() {
+    has npm && node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null
 }
 
 # The kubectl of Debian 12 is too old for the manifests.
@@ -78,6 +90,7 @@ need_tools() {
     if [ "$(id -u)" = 0 ] && has apt-get; then
         install_from_debian
     fi
+    has_python || from_conda python=3.15 python3
     has_kubectl || from_conda kubernetes-client==1.34.3 kubectl
     has kube-apiserver || from_conda kubernetes-server==1.34.3 kube-apiserver kube-controller-manager kube-scheduler
     has helm || from_conda kubernetes-helm==4.2.0 helm
@@ -89,6 +102,9 @@ need_tools() {
     local missing
     missing=$(
         missing_packages
+        has_python || echo 'Python 3.15 with venv'
+        has_go || echo 'Go 1.27'
+        has_node || echo 'Node.js 26 with npm'
         has promtool || echo promtool
         has weed || echo seaweedfs
         has_valkey || echo "valkey-server $valkey_version"

@@ -3,8 +3,13 @@
 # Debian and Java are those that CI tests, which ToolVersionsTest checks.
 FROM debian:12-slim
 RUN useradd --uid 10001 --no-create-home --home-dir /nonexistent quorate
+# Debian 12 has no Java 25, so it comes from Adoptium's repository.
+ADD --chmod=644 https://packages.adoptium.net/artifactory/api/gpg/key/public /usr/share/keyrings/adoptium.asc
 RUN --mount=type=bind,target=/package apt-get update \
-    && apt-get install -y --no-install-recommends openjdk-17-jre-headless /package/quorate_*_all.deb \
+    && apt-get install -y --no-install-recommends ca-certificates \
+    && echo 'deb [signed-by=/usr/share/keyrings/adoptium.asc] https://packages.adoptium.net/artifactory/deb bookworm main' >/etc/apt/sources.list.d/adoptium.list \
+    && apt-get update \
+    && apt-get install -y --no-install-recommends temurin-25-jre /package/quorate_*_all.deb \
     && rm -r /etc/quorate/kvnode.yaml /var/lib/apt/lists/*
 USER 10001
 VOLUME /var/lib/quorate

@@ -21,7 +21,7 @@ jobs:
     outputs:
       suites: ${{ steps.list.outputs.suites }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
       - id: list
         shell: bash
@@ -44,17 +44,19 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git procps unzip
       # The upgrade tests build earlier commits.
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0, persist-credentials: false}
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 25}
+      - uses: actions/setup-go@v7
         with: {go-version-file: sdk-go/go.mod, cache-dependency-path: '**/go.sum'}
-      - uses: actions/setup-node@v5
-        with: {node-version: 20}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/setup-node@v7
+        with: {node-version: 26}
+      - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
       # The job's HOME is not root's, which Java uses.
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             /root/.m2
@@ -68,18 +70,32 @@ jobs:
         env:
           SUITE: ${{ matrix.suite }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: {name: 'reports-${{ matrix.suite }}', path: target/ci}
+
+  # The oldest Java that Quorate supports.
+  java-17:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v7
+        with: {persist-credentials: false}
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 17, cache: maven}
+      - run: ./mvnw -B verify
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with: {name: reports-java-17, path: '**/target/*-reports'}
 
   macos:
     runs-on: macos-15
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 17, cache: maven}
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 25, cache: maven}
       - run: ./mvnw -B verify
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: {name: reports-macos, path: '**/target/*-reports'}

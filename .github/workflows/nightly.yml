@@ -19,12 +19,12 @@ jobs:
           - {name: simulations, tests: -pl node/tests}
           - {name: laws, tests: "-pl node/server,sdk-java/tests,redis/tests,cli '-Dtest=*LawTest'"}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 17, cache: maven}
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 25, cache: maven}
       # Seeds beyond a factor of 1 differ in each run. A failure prints its seed, and the command that replays it.
       - run: ./mvnw -B -Psoak -Dseeds.factor=5 ${{ matrix.tests }} -am package
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: {name: 'reports-${{ matrix.name }}', path: '**/target/*-reports'}

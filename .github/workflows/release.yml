@@ -17,15 +17,17 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 17, cache: maven}
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      - uses: actions/setup-python@v7
+        with: {python-version: '3.15'}
+      - uses: actions/setup-go@v7
         with: {go-version-file: sdk-go/go.mod, cache-dependency-path: '**/go.sum'}
-      - uses: actions/setup-node@v5
-        with: {node-version: 20}
-      - uses: azure/setup-helm@v4
+      - uses: actions/setup-node@v7
+        with: {node-version: 26}
+      - uses: azure/setup-helm@v5
         with: {version: v4.2.0}
       - run: distribution/release
       - name: The tag names the version that was built
@@ -40,7 +42,7 @@ jobs:
           docker run --rm "quorate:$version" --version
           docker save "quorate:$version" | gzip >"quorate-image-$version.tar.gz"
           shasum -a 256 "quorate-image-$version.tar.gz" >>SHA256SUMS
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: {name: release, path: target/release}
 
   # Only this job may write, and it runs none of the build's dependencies.
@@ -51,7 +53,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with: {name: release}
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'CHANGELOG.md has the changes and the upgrade notes.' ./*
         env:

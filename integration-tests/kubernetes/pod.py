@@ -23,7 +23,7 @@ REFRESH_SECONDS = 15
 
 
 class Pod:
-    def __init__(self, machines: "Machines", pod: Json, number: int) -> None:
+    def __init__(self, machines: Machines, pod: Json, number: int) -> None:
         self.machines = machines
         self.metadata, self.spec = pod["metadata"], pod["spec"]
         (self.container,) = self.spec["containers"]
@@ -198,7 +198,7 @@ class Pod:
             with contextlib.closing(http.client.HTTPConnection(self.address, port, seconds)) as connection:
                 connection.request("GET", action["httpGet"]["path"])
                 return connection.getresponse().status < 400
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return False
 
     def report(self, phase: str, state: Json, ready: bool = False) -> None:

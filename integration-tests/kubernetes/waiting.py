@@ -7,9 +7,8 @@ import time
 import traceback
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
-T = TypeVar("T")
 Json = dict[str, Any]
 
 # It only guards against hangs.
@@ -44,7 +43,7 @@ def background(function: Callable[[], None]) -> None:
     threading.Thread(target=guarded, daemon=True).start()
 
 
-def within(seconds: float, condition: Callable[[], T], pause: float = 0.5) -> T:
+def within[T](seconds: float, condition: Callable[[], T], pause: float = 0.5) -> T:
     """Returns the first true value of the condition, or its last false one."""
     end = time.monotonic() + seconds
     while not (value := condition()) and time.monotonic() < end:

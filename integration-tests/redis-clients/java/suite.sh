@@ -2,7 +2,7 @@ pins=pom.xml
 
 install() {
     cp "$suite/pom.xml" .
-    "$here/../../mvnw" -B -q -f "$PWD/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies "-DoutputDirectory=$PWD/lib"
+    "$here/../../mvnw" -B -q -f "$PWD/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies "-DoutputDirectory=$PWD/lib"
 }
 
 check() {

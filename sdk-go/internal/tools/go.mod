@@ -1,6 +1,6 @@
 module quorate.dev/sdk-go/internal/tools
 
-go 1.26.0
+go 1.27.0
 
 tool google.golang.org/protobuf/cmd/protoc-gen-go
 
@@ -10,4 +10,4 @@ require (
 	google.golang.org/protobuf v1.36.12
 )
 
-require golang.org/x/sync v0.8.0 // indirect
+require golang.org/x/sync v0.25.0 // indirect

@@ -34,7 +34,7 @@ public abstract class OwnNodesCommand extends KvctlCommand {
     private static final int USUAL_LOOPS = 2;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Java heap of each node. Default: ${DEFAULT-VALUE}.")
-    private String heap = usualHeap();
+    private String heap;
 
     @Option(
             names = "--dir",
@@ -56,6 +56,15 @@ public abstract class OwnNodesCommand extends KvctlCommand {
     private @Nullable Integer nodeLoops;
 
     private final Set<ClusterShape> measured = new LinkedHashSet<>();
+
+    protected OwnNodesCommand() {
+        this("512m");
+    }
+
+    /** @param usualHeap the default of {@code --heap} */
+    protected OwnNodesCommand(String usualHeap) {
+        heap = usualHeap;
+    }
 
     /** The cluster that users run, unless options ask for another. */
     protected final ClusterShape shape() {
@@ -145,11 +154,6 @@ public abstract class OwnNodesCommand extends KvctlCommand {
     /** Whether the nodes need the proxy and the disks on which the faults of {@code kvctl dev} act. */
     protected boolean breaksNodes() {
         return false;
-    }
-
-    /** The default of {@code --heap}. It is asked for during construction, so it must be a constant. */
-    protected String usualHeap() {
-        return "512m";
     }
 
     protected final String heap() {

@@ -124,6 +124,10 @@ public final class BenchLoadCommand extends OwnNodesCommand {
         }
     }
 
+    public BenchLoadCommand() {
+        super(StorageNode.HEAP);
+    }
+
     @Override
     protected ExitCode run() throws Exception {
         require(keys >= PARTS, "--keys must be at least " + PARTS + ", not " + keys);
@@ -143,11 +147,6 @@ public final class BenchLoadCommand extends OwnNodesCommand {
             compareWith(launcherIn(other));
         }
         return report(json, text.toString());
-    }
-
-    @Override
-    protected String usualHeap() {
-        return StorageNode.HEAP;
     }
 
     @Override

@@ -80,6 +80,10 @@ public final class BenchStorageCommand extends OwnNodesCommand {
 
     private final List<Cost> costs = new ArrayList<>();
 
+    public BenchStorageCommand() {
+        super(StorageNode.HEAP);
+    }
+
     @Override
     protected ExitCode run() throws Exception {
         require(percent >= 0.1 && percent <= 100, "--percent must be 0.1 to 100, not " + percent);
@@ -110,11 +114,6 @@ public final class BenchStorageCommand extends OwnNodesCommand {
 
     private static String number(double value) {
         return format(value >= 100 ? "%,.0f" : "%.3f", value);
-    }
-
-    @Override
-    protected String usualHeap() {
-        return StorageNode.HEAP;
     }
 
     private void manyKeys() throws IOException, InterruptedException {

@@ -15,7 +15,9 @@ final class ToolVersionsTest {
     @Test
     void theImageHasTheDebianAndTheJavaOfCi() throws IOException {
         assertThat(found(IMAGE, "FROM debian:(\\S+)-slim")).hasSize(1).isEqualTo(found(CI, "image: debian:(\\S+)"));
-        assertThat(found(IMAGE, "openjdk-(\\d+)-jre")).hasSize(1).hasSameElementsAs(found(CI, "java-version: (\\d+)"));
+        assertThat(found(IMAGE, "temurin-(\\d+)-jre"))
+                .hasSize(1)
+                .isEqualTo(found(CI, "(?s)image: debian:.*?java-version: (\\d+)"));
     }
 
     @Test

@@ -21,7 +21,7 @@ final class Prerequisites {
             for program in python3 unshare nsenter mount losetup "mkfs.$0"; do
                 command -v "$program" >/dev/null || lacks "the program $program"
             done
-            python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' || lacks 'Python 3.11'
+            python3 -c 'import sys; sys.exit(sys.version_info < (3, 15))' || lacks 'Python 3.15'
             unshare --mount true || lacks 'the right to make a mount namespace'
             (: <>/dev/fuse) || lacks 'FUSE, but /dev/fuse cannot be opened'
             (: <>/dev/loop-control) && (: <"$(losetup --find)") || lacks 'loop devices, but no free one can be opened'

@@ -127,7 +127,7 @@ final class OwnProjectIT {
                 "-Dmaven.repo.local.tail=" + ARTIFACTS + "," + System.getProperty("local.repository"),
                 "-Dmaven.repo.local.tail.ignoreAvailability=true",
                 "compile",
-                "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
+                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
                 "-Dmdep.outputFile=classpath");
         return Files.readString(folder.resolve("classpath"));
     }

@@ -137,8 +137,7 @@ final class LoopAdapters {
                 links);
     }
 
-    /** Call on the loop. */
-    /** Ends the connections that this loop has opened. */
+    /** Ends the connections that this loop has opened. Call on the loop. */
     void disconnect() {
         if (!disconnected) {
             disconnected = true;
