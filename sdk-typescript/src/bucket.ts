@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { int64, MAX_TIMEOUT_MILLIS, millis } from './arguments.js';
 import { type AnyCodec, counter, isMerged } from './codecs.js';
 import { decodeItems, encodeItems, encodePut, oldestFirst, resolveValue } from './coding.js';
@@ -398,8 +397,6 @@ export class Bucket<T, K extends Key = string> {
 
   private scope(key: Key, options: Options): Scope {
     const keyBytes = encodeKey(key);
-    // Every call under way listens to its signal, and Node.js would warn about more than ten listeners.
-    if (options.signal) setMaxListeners(0, options.signal);
     return {
       bucket: this.name,
       key: typeof key === 'string' ? key : keyBytes.toString(),

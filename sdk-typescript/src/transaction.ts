@@ -1,5 +1,4 @@
 // Reads and changes several keys at one moment.
-import { setMaxListeners } from 'node:events';
 import type { ActionOptions, Bounds, Condition, Keys, PutExpiry } from './action-options.js';
 import {
   type Action,
@@ -144,6 +143,5 @@ export async function transactGet(
 function timeLimit(session: Session, given: TransactGetOptions, ...otherNames: string[]): TimeLimit {
   checkOnly(given, 'timeout', 'signal', ...otherNames);
   const options = { timeout: millis('timeout', given.timeout, MAX_TIMEOUT_MILLIS), signal: given.signal };
-  if (options.signal) setMaxListeners(0, options.signal);
   return { deadline: session.deadlineAfter(options.timeout), options };
 }

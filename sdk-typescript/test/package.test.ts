@@ -26,13 +26,12 @@ void test('the packed package', async (context) => {
   await context.test('has types for ES modules and CommonJS, which need no other package', async () => {
     const tsc = [resolve('node_modules/typescript/bin/tsc'), '--project', '.'];
     assert.equal(await run('node', ...tsc), '');
-    assert.equal(await run('node', ...tsc, '--noEmit', '--module', 'commonjs', '--moduleResolution', 'node10'), '');
+    const node10 = ['--module', 'commonjs', '--moduleResolution', 'node10', '--ignoreDeprecations', '6.0'];
+    assert.equal(await run('node', ...tsc, '--noEmit', ...node10), '');
   });
 
   await context.test('gives import and require the same classes, beside stubs of the same messages', async () => {
-    // Early releases of Node.js 20 cannot require an ES module.
-    const flags = ['--no-experimental-require-module'].filter((flag) => process.allowedNodeEnvironmentFlags.has(flag));
-    assert.equal(await run('node', ...flags, 'main.mjs'), 'book pen fake');
+    assert.equal(await run('node', 'main.mjs'), 'book pen fake');
   });
 
   await context.test('works in Jest without configuration, and in its mode for ES modules', async () => {

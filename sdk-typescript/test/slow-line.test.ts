@@ -35,7 +35,9 @@ async function largeGet(context: TestContext, tls?: ReturnType<typeof selfSigned
     const upstream = connect(port, '127.0.0.1');
     client = socket;
     socket.pipe(upstream);
-    upstream.on('data', (bytes) => (withheld ? (withheld = Buffer.concat([withheld, bytes])) : socket.write(bytes)));
+    upstream.on('data', (bytes: Buffer) =>
+      withheld ? (withheld = Buffer.concat([withheld, bytes])) : socket.write(bytes),
+    );
     for (const end of [socket, upstream]) end.setNoDelay().on('error', () => end.destroy());
     socket.on('close', () => upstream.destroy());
   });
