@@ -34,7 +34,7 @@ class LimitTest(unittest.TestCase):
 
 
 class BacklogTest(VirtualTestCase):
-    def gets(self, count: int, key: str = "key", timeout: float = 5) -> "asyncio.Future[list[str | BaseException | None]]":
+    def gets(self, count: int, key: str = "key", timeout: float = 5) -> asyncio.Future[list[str | BaseException | None]]:
         return asyncio.gather(*(self.default.get(key, timeout=timeout) for _ in range(count)), return_exceptions=True)
 
     async def test_the_backlog_of_a_busy_node_waits_in_the_client(self) -> None:

@@ -3,10 +3,10 @@
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
-from typing import Any, Generic, Protocol, Self, TypedDict, Unpack
+from typing import Any, Protocol, Self, TypedDict, Unpack
 
 from . import _messages as pb
-from ._codecs import BYTES, Codec, Merged, T, encode
+from ._codecs import BYTES, Codec, Merged, encode
 from ._errors import QuorateError
 from ._expiry import duration
 from ._keys import BucketKey, Key
@@ -16,7 +16,7 @@ from ._partition_keys import SortKey
 
 
 @dataclass(frozen=True, slots=True)
-class Item(Generic[T]):
+class Item[T]:
     """A key of a bucket or of a partition."""
 
     bucket: str
@@ -28,7 +28,7 @@ class Item(Generic[T]):
         return self.bucket, self.key if self.find_prefix is None else await self.find_prefix(deadline - time.monotonic()) + self.key
 
 
-class Keys(Protocol[T]):
+class Keys[T](Protocol):
     """A bucket or a partition, of either client."""
 
     def _item(self, key: Any) -> Item[T]: ...
@@ -71,7 +71,7 @@ class Action:
     """The `fields` lack the bucket and the key, since the whole key of a partition may not be known yet. They never change."""
 
     item: Item[Any]
-    fields: "pb.TransactWriteRequest.Action"
+    fields: pb.TransactWriteRequest.Action
     lease: AsyncLease | None = None  #: That which it checks.
     names_expiry: bool = False  #: The program has given `ttl` or `keep_ttl`, even if as False.
 
@@ -86,7 +86,7 @@ class Actions:
     def __init__(self) -> None:
         self._actions: list[Action] = []
 
-    def put(
+    def put[T](
         self,
         bucket: Keys[T],
         key: Key | SortKey,
@@ -140,7 +140,7 @@ class Actions:
 
     def _fields(
         self, item: Item[Any], condition: Mapping[str, Any], ttl: float | None = None, **change: Any
-    ) -> "pb.TransactWriteRequest.Action":
+    ) -> pb.TransactWriteRequest.Action:
         fields = new_fields(**change, **self._condition(item, condition))
         if ttl is not None:
             check_seconds("ttl", ttl)
@@ -170,18 +170,18 @@ class Actions:
             raise TypeError(f"an action may have one condition, not {' and '.join(condition)}")
         return chosen[0] if chosen else {}
 
-    def _encode(self, item: Item[T], value: T) -> bytes:
+    def _encode[T](self, item: Item[T], value: T) -> bytes:
         if isinstance(item.codec, Merged):
             raise invalid_action(len(self._actions), "a transaction cannot write or compare a set, map or counter that clients merge")
         return encode(item.codec, item.key, value)
 
 
-def new_fields(**fields: Any) -> "pb.TransactWriteRequest.Action":
+def new_fields(**fields: Any) -> pb.TransactWriteRequest.Action:
     """Without protobuf's native code, a nested type is no attribute of its message."""
     return pb.TransactWriteRequest().actions.add(**fields)
 
 
-def item_of(bucket: Keys[T], key: Key | SortKey) -> Item[T]:
+def item_of[T](bucket: Keys[T], key: Key | SortKey) -> Item[T]:
     if not hasattr(bucket, "_item"):
         raise TypeError(f"a transaction takes what client.bucket(...) or bucket.partition(...) has returned, not {bucket!r}")
     return bucket._item(key)  # noqa: SLF001

@@ -4,7 +4,7 @@ import math
 import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Generic, Self, Unpack, overload
+from typing import Any, Self, Unpack, overload
 
 from . import _combining as combining
 from . import _messages as pb
@@ -13,12 +13,12 @@ from ._acquisition import acquire
 from ._actions import Item, Keys
 from ._call import Target
 from ._claim import Claim, holder_in
-from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
+from ._codecs import COUNTER, TEXT, Codec, Merged, decode, encode
 from ._creation import create
 from ._errors import QuorateError
 from ._keys import Key, key_bytes, key_text
 from ._lease import AsyncLease
-from ._many import K, for_each_key
+from ._many import for_each_key
 from ._options import (
     Options,
     Settings,
@@ -44,7 +44,7 @@ from ._ring import BucketType
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
 from ._state import ClientState
-from ._transact import AsyncTx, Result, transact
+from ._transact import AsyncTx, transact
 from ._transaction import AsyncTransaction, transact_get
 from ._types import LEASE, MEMBERS, read_for, resolve_empty_context, separator_of
 from ._update import DELETE, Change, Update
@@ -72,18 +72,18 @@ class AsyncClient:
         self.counters = self._state.counters
 
     @overload
-    def bucket(self, name: str) -> "AsyncBucket[str]": ...
+    def bucket(self, name: str) -> AsyncBucket[str]: ...
 
     @overload
-    def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "AsyncBucket[T]": ...
+    def bucket[T](self, name: str, codec: Codec[T] | Merged[T]) -> AsyncBucket[T]: ...
 
-    def bucket(self, name: str, codec: Codec[Any] | Merged[Any] = TEXT) -> "AsyncBucket[Any]":
+    def bucket(self, name: str, codec: Codec[Any] | Merged[Any] = TEXT) -> AsyncBucket[Any]:
         """Returns the bucket "default", or one from "kvctl bucket create", with values in the format of `codec`."""
         if not isinstance(name, str):
             raise TypeError(f'the name of a bucket must be a string, such as "default", not {name!r}')
         return AsyncBucket(self._sessions, name, codec)
 
-    async def transact(self, function: Callable[[AsyncTx], Awaitable[Result]], *, timeout: float | None = None) -> Result:  # noqa: ASYNC109
+    async def transact[Result](self, function: Callable[[AsyncTx], Awaitable[Result]], *, timeout: float | None = None) -> Result:  # noqa: ASYNC109
         """Runs an async function as one transaction, like `Client.transact`. A call whose task is cancelled may have committed."""
         return await transact(self._sessions, function, timeout)
 
@@ -91,7 +91,7 @@ class AsyncClient:
         """Begins a list of actions on keys of linearizable buckets, which its `commit` applies all at one moment, or not at all."""
         return AsyncTransaction(self._sessions)
 
-    async def transact_get(self, items: Iterable[tuple[Keys[T], Key | SortKey]], *, timeout: float | None = None) -> list[Versioned[T]]:  # noqa: ASYNC109
+    async def transact_get[T](self, items: Iterable[tuple[Keys[T], Key | SortKey]], *, timeout: float | None = None) -> list[Versioned[T]]:  # noqa: ASYNC109
         """Reads up to 1,024 keys of linearizable buckets as of one moment. Each item is a bucket or a partition, and a key."""
         return await transact_get(self._sessions, items, timeout)
 
@@ -110,7 +110,7 @@ class AsyncClient:
         await self.close()
 
 
-class AsyncBucket(Generic[T]):
+class AsyncBucket[T]:
     """The keys of one bucket. `Bucket` describes each method in full. A write whose task is cancelled may have been applied."""
 
     def __init__(self, sessions: Sessions, name: str, codec: Codec[T] | Merged[T]) -> None:
@@ -208,7 +208,7 @@ class AsyncBucket(Generic[T]):
         seen, _ = await read_for(LEASE, self._sessions.current(), get_call(self._read_target(key, options)))
         return holder_in(seen)
 
-    async def get_many(self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
+    async def get_many[K: Key](self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
         """Reads keys concurrently, and leaves out the absent ones. Raises ManyKeysError if any fail."""
         found: dict[K, T] = {}
 
@@ -220,7 +220,7 @@ class AsyncBucket(Generic[T]):
 
         return await for_each_key(keys, get, found)
 
-    async def put_many(self, values: Mapping[K, T], **options: Unpack[Options]) -> None:
+    async def put_many[K: Key](self, values: Mapping[K, T], **options: Unpack[Options]) -> None:
         """Writes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
         await for_each_key(values, lambda key: self.put(key, values[key], **options), {})
 
@@ -251,7 +251,7 @@ class AsyncBucket(Generic[T]):
         )
         return AsyncScan(Cursor(self._sessions, self._codec, request, lambda: self._target(prefix, options), start))
 
-    def partition(self, name: str) -> "AsyncPartition[T]":
+    def partition(self, name: str) -> AsyncPartition[T]:
         """Returns the handle for one partition key, which may be any text but the empty one. This sends no request."""
         encoded = encode_name(name)
 
@@ -401,7 +401,7 @@ class AsyncBucket(Generic[T]):
 _QUERY_ARGUMENTS = ("prefix", "start", "end", "after", "reverse", "limit", "keys_only", "page_size")
 
 
-class AsyncPartition(Generic[T]):
+class AsyncPartition[T]:
     """The keys of one partition key. `Partition` describes each method in full."""
 
     def __init__(

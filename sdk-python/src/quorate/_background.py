@@ -5,12 +5,10 @@ import functools
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from contextvars import ContextVar
-from typing import Any, TypeVar
+from typing import Any
 
 from ._process import PerProcess
 from ._threads import new_signal, start_thread, unpatched
-
-T = TypeVar("T")
 
 _deferred: ContextVar[list[Callable[[], None]]] = ContextVar("quorate_deferred")
 
@@ -83,7 +81,7 @@ class _LoopThread:
 _thread = PerProcess(_LoopThread)
 
 
-def run(work: Coroutine[Any, Any, T], *, cancel_if_interrupted: bool = True) -> T:
+def run[T](work: Coroutine[Any, Any, T], *, cancel_if_interrupted: bool = True) -> T:
     """Runs a coroutine with the caller's context variables, and waits for it."""
     try:
         loop = _thread.get().loop()

@@ -1,24 +1,24 @@
 """The API for programs that do not use asyncio."""
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, Generic, Self, Unpack, overload
+from typing import Any, Self, Unpack, overload
 
 from . import _background as background
 from ._acquisition import acquire_blocking
 from ._actions import Item, Keys
 from ._aio import DEFAULT_PAGE_LIMIT, AsyncBucket, AsyncClient, AsyncPartition
-from ._codecs import TEXT, Codec, Merged, T
+from ._codecs import TEXT, Codec, Merged
 from ._keys import Key
 from ._lease import Lease
 from ._listener import notify
-from ._many import K, distinct_keys
+from ._many import distinct_keys
 from ._options import Options, Settings, checked_settings
 from ._partition_keys import SortKey
 from ._partition_results import PartitionEntry, PartitionPage, PartitionQuery
 from ._query import Query
 from ._results import IncrementResult, Versioned, WriteResult
 from ._scan import Scan
-from ._transact import Result, Tx, transact_blocking
+from ._transact import Tx, transact_blocking
 from ._transaction import Transaction
 from ._update import Change
 from ._watch import Watch
@@ -45,16 +45,16 @@ class Client:
         self.counters = self._client.counters
 
     @overload
-    def bucket(self, name: str) -> "Bucket[str]": ...
+    def bucket(self, name: str) -> Bucket[str]: ...
 
     @overload
-    def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "Bucket[T]": ...
+    def bucket[T](self, name: str, codec: Codec[T] | Merged[T]) -> Bucket[T]: ...
 
-    def bucket(self, name: str, codec: Codec[Any] | Merged[Any] = TEXT) -> "Bucket[Any]":
+    def bucket(self, name: str, codec: Codec[Any] | Merged[Any] = TEXT) -> Bucket[Any]:
         """Returns the bucket "default", or one from "kvctl bucket create", with values in the format of `codec`."""
         return Bucket(self._client.bucket(name, codec))
 
-    def transact(self, function: Callable[[Tx], Result], *, timeout: float | None = None) -> Result:
+    def transact[Result](self, function: Callable[[Tx], Result], *, timeout: float | None = None) -> Result:
         """Runs a function as one transaction on keys of linearizable buckets, and returns its result.
 
         The changes take effect when the function has returned, and only if nothing that it has read has changed. Otherwise it runs
@@ -77,7 +77,7 @@ class Client:
         """Begins a list of actions on keys of linearizable buckets, which its `commit` applies all at one moment, or not at all."""
         return Transaction(self._client._sessions)  # noqa: SLF001
 
-    def transact_get(self, items: Iterable[tuple[Keys[T], Key | SortKey]], *, timeout: float | None = None) -> list[Versioned[T]]:
+    def transact_get[T](self, items: Iterable[tuple[Keys[T], Key | SortKey]], *, timeout: float | None = None) -> list[Versioned[T]]:
         """Reads up to 1,024 keys of linearizable buckets as of one moment. It locks them only if it meets a writer.
 
         Each item is a bucket and a key, or a partition and a sort key.
@@ -106,7 +106,7 @@ class Client:
         self.close()
 
 
-class Bucket(Generic[T]):
+class Bucket[T]:
     """The keys of one bucket, with values of one type. All calls take the keywords of `Options`, and raise `QuorateError`."""
 
     def __init__(self, bucket: AsyncBucket[T]) -> None:
@@ -207,11 +207,11 @@ class Bucket(Generic[T]):
         """
         return background.run(self._bucket.lease_holder(key, **options))
 
-    def get_many(self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
+    def get_many[K: Key](self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
         """Reads keys concurrently, and leaves out the absent ones. Raises ManyKeysError if any fail."""
         return background.run(self._bucket.get_many(distinct_keys(keys), **options))
 
-    def put_many(self, values: Mapping[K, T], **options: Unpack[Options]) -> None:
+    def put_many[K: Key](self, values: Mapping[K, T], **options: Unpack[Options]) -> None:
         """Writes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
         background.run(self._bucket.put_many(values, **options))
 
@@ -242,7 +242,7 @@ class Bucket(Generic[T]):
         """
         return self._bucket.scan(prefix, keys_only=keys_only, page_size=page_size, resume_after=resume_after, **options).blocking()
 
-    def partition(self, name: str) -> "Partition[T]":
+    def partition(self, name: str) -> Partition[T]:
         """Returns the handle for one partition key, which may be any text but the empty one. This sends no request.
 
         The bucket needs a separator: "kvctl bucket create NAME --separator /".
@@ -346,7 +346,7 @@ class Bucket(Generic[T]):
         return self._bucket._item(key)  # noqa: SLF001
 
 
-class Partition(Generic[T]):
+class Partition[T]:
     """The keys of one partition key. A sort key is a text, or a whole number from 0 to 2**63 - 1. The text "17" is not the number 17.
 
     The calls for one sort key do what those of `Bucket` do. All calls take the keywords of `Options`, and raise `QuorateError`.

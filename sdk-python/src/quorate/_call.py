@@ -7,7 +7,6 @@ import random
 import time
 from collections.abc import Awaitable
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from google.protobuf.message import Message
 
@@ -28,8 +27,6 @@ from ._windows import BYTES_PER_MILLI, Windows
 
 MIN_REDIRECTS = 2  #: A call may be redirected once for each further owner, or this often if the client knows fewer owners.
 _WRITES = (pb.PutRequest, pb.DeleteRequest, pb.IncrementRequest, pb.UpdateSetRequest)
-
-Response = TypeVar("Response", bound=Message)
 
 
 @dataclass(slots=True)
@@ -66,7 +63,7 @@ PERSISTENT = Retries(persistent=True)
 IDEMPOTENT = Retries(persistent=True, idempotent=True)
 
 
-class Call(Generic[Response]):
+class Call[Response: Message]:
     """One request with its attempts. `decide` chooses each next step, and this class carries it out.
 
     A hedge leaves the attempt under way open, and takes its place as the one that is retried. The first valid success wins.

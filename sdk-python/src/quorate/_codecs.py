@@ -6,18 +6,16 @@ import re
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from . import _merged as merged
 from . import _messages as pb
 from ._errors import QuorateError
 from ._keys import key_text
 
-T = TypeVar("T")
-
 
 @dataclass(frozen=True)
-class Codec(Generic[T]):
+class Codec[T]:
     """The format of a bucket's values, for example `Codec(str.encode, bytes.decode, resolve=max)`.
 
     `resolve` gets concurrent values, oldest first, and returns the value to use. Without it, reading them fails with CONFLICT.
@@ -29,7 +27,7 @@ class Codec(Generic[T]):
 
 
 @dataclass(frozen=True)
-class Merged(Generic[T]):
+class Merged[T]:
     """The format of a set, map or counter. These are stored as named entries, whose concurrent changes merge.
 
     `view` makes the value from the entries. `entries` does the reverse, given the new value, the old entries and the writer's name.
@@ -43,7 +41,7 @@ class Merged(Generic[T]):
         return self.view(merged.live(merged.join(self.kind, siblings)))
 
 
-def latest(oldest_first: list[T]) -> T:
+def latest[T](oldest_first: list[T]) -> T:
     """A resolver that keeps the last write by the nodes' clocks, and drops the others.
 
     With it, `update` loses concurrent updates by other clients. In a linearizable bucket it loses none, and needs no resolver.
@@ -138,7 +136,7 @@ MAP: Merged[dict[str, str]] = Merged(pb.MergedValue.KIND_MAP, dict, _map_entries
 COUNTER: Merged[int] = Merged(pb.MergedValue.KIND_COUNTER, _counter_total, _counter_entries)
 
 
-def encode(codec: Codec[T] | Merged[T], key: bytes, value: T, replaced: Sequence[bytes] = (), writer: str = "") -> bytes:
+def encode[T](codec: Codec[T] | Merged[T], key: bytes, value: T, replaced: Sequence[bytes] = (), writer: str = "") -> bytes:
     """Returns the stored form of `value`. That of a set, map or counter builds on the siblings that it replaces."""
     try:
         if isinstance(codec, Codec):
@@ -149,7 +147,7 @@ def encode(codec: Codec[T] | Merged[T], key: bytes, value: T, replaced: Sequence
         raise QuorateError("CODEC_FAILED", f"the codec has failed: {cause!r}", key_text(key)) from cause
 
 
-def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], *, is_set: bool = False) -> T:
+def decode[T](codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], *, is_set: bool = False) -> T:
     """Returns the value of a key that has one or more siblings, which are given oldest first."""
     try:
         if len(siblings) == 1:
@@ -166,7 +164,7 @@ def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], *
     raise QuorateError("CONFLICT", f"the key has {len(siblings)} siblings; {advice}", key_text(key))
 
 
-def _resolve(resolver: Callable[[list[T]], T], siblings: list[T]) -> T:
+def _resolve[T](resolver: Callable[[list[T]], T], siblings: list[T]) -> T:
     may_be_none = any(sibling is None for sibling in siblings)
     value = resolver(siblings)
     if value is None and not may_be_none:
@@ -174,7 +172,7 @@ def _resolve(resolver: Callable[[list[T]], T], siblings: list[T]) -> T:
     return value
 
 
-def _unreadable(codec: Codec[T] | Merged[T], key: bytes, siblings: int, cause: Exception) -> QuorateError:
+def _unreadable[T](codec: Codec[T] | Merged[T], key: bytes, siblings: int, cause: Exception) -> QuorateError:
     """The key stays out of the message, since it may be a secret such as a session id."""
     known: dict[str, Codec[Any]] = {"TEXT": TEXT, "JSON": JSON, "INTEGER": INTEGER}
     name = next((name for name, each in known.items() if each.decode is codec.decode), "of the bucket")

@@ -78,7 +78,7 @@ async def resolve(address: str) -> list[str]:
     return list(dict.fromkeys(str(socket_address[0]) for *_, socket_address in found))
 
 
-async def connect(address: str, ip: str, tls: ssl.SSLContext | None, on_change: Callable[[], None]) -> "Connection":
+async def connect(address: str, ip: str, tls: ssl.SSLContext | None, on_change: Callable[[], None]) -> Connection:
     """Opens a connection. It calls `on_change` when flow control may have made room, and when the server stops accepting calls."""
     host, port = split_address(address)
     connection = Connection("https" if tls else "http", address, on_change)

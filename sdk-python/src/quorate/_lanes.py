@@ -6,7 +6,6 @@ import time
 from collections import deque
 from collections.abc import AsyncIterator, Callable, Hashable
 from contextlib import asynccontextmanager
-from typing import TypeVar
 
 
 class Turn:
@@ -18,9 +17,6 @@ class Turn:
         self.key = key
         self.queued = False
         self.ready: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-
-
-T = TypeVar("T", bound=Turn)
 
 
 class Lanes:
@@ -55,7 +51,7 @@ class Lanes:
             turn.queued = True
             return queue[0] is turn
 
-    def merge(self, holder: T, fits: Callable[[T], bool]) -> tuple[Turn, list[T]] | None:
+    def merge[T: Turn](self, holder: T, fits: Callable[[T], bool]) -> tuple[Turn, list[T]] | None:
         """Replaces the holder, and the turns that fit right behind it, with one new holder. Returns that and them, or None if none fits.
 
         Only turns of the holder's class and event loop are offered to `fits`, since that loop may end as soon as its own calls have.

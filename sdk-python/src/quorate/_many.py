@@ -2,25 +2,21 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable
-from typing import TypeVar
 
 from ._errors import ManyKeysError
 from ._keys import Key
 
 MAX_AT_ONCE = 256
 
-K = TypeVar("K", bound=Key)
-T = TypeVar("T")
 
-
-def distinct_keys(keys: Iterable[K]) -> list[K]:
+def distinct_keys[K: Key](keys: Iterable[K]) -> list[K]:
     """The blocking client calls this in the caller's thread, because a lazy iterable may block, or use the client itself."""
     if isinstance(keys, str | bytes):
         raise TypeError("this call takes a list of keys, not one key")
     return list(dict.fromkeys(keys))
 
 
-async def for_each_key(keys: Iterable[K], call: Callable[[K], Awaitable[object]], found: dict[K, T]) -> dict[K, T]:
+async def for_each_key[K: Key, T](keys: Iterable[K], call: Callable[[K], Awaitable[object]], found: dict[K, T]) -> dict[K, T]:
     """Returns what the calls have added to `found`, in the order of the keys. If any fail, it raises ManyKeysError when all have ended."""
     distinct = distinct_keys(keys)
     remaining = iter(distinct)

@@ -2,14 +2,14 @@
 
 import time
 from collections.abc import Iterable
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from . import _messages as pb
 
 MAX_REMOVAL_BYTES = 4096
 REMOVAL_OVERHEAD_BYTES = 16
 
-Kind: TypeAlias = "pb.MergedValue.Kind"
+type Kind = pb.MergedValue.Kind
 
 
 class Entry(NamedTuple):

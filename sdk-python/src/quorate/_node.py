@@ -39,7 +39,7 @@ class Node:
     """
 
     def __init__(
-        self, address: str, state: ProcessState, tasks: Tasks, ticker: Ticker, refresh_ring: Callable[["Node | None"], None]
+        self, address: str, state: ProcessState, tasks: Tasks, ticker: Ticker, refresh_ring: Callable[[Node | None], None]
     ) -> None:
         self.address = address
         self.down = False  #: This is set from the failure of the last connection until the next greeting.

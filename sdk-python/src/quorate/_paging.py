@@ -6,13 +6,12 @@ from collections.abc import AsyncIterator, Iterator
 from typing import Protocol, Self
 
 from . import _background as background
-from ._codecs import T
 from ._results import Versioned
 
 _log = logging.getLogger("quorate")
 
 
-class Pages(Protocol[T]):
+class Pages[T](Protocol):
     """Holds one page, which may be empty without being the last."""
 
     @property
@@ -31,7 +30,7 @@ def _warn_of_end(call: str) -> None:
     _log.warning("this %s has ended, so another loop over it is empty; call %s again to begin anew", call, call)
 
 
-class Entries(Iterator[Versioned[T]]):
+class Entries[T](Iterator[Versioned[T]]):
     _call: str
 
     def __init__(self, pages: Pages[T]) -> None:
@@ -56,7 +55,7 @@ class Entries(Iterator[Versioned[T]]):
         self._pages.close()
 
 
-class AsyncEntries(AsyncIterator[Versioned[T]]):
+class AsyncEntries[T](AsyncIterator[Versioned[T]]):
     _call: str
 
     def __init__(self, pages: Pages[T]) -> None:

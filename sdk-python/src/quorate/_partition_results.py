@@ -2,18 +2,17 @@
 
 from collections.abc import AsyncIterable, AsyncIterator, Callable, Coroutine, Iterable, Iterator
 from dataclasses import dataclass
-from typing import Any, Generic
+from typing import Any
 
 from . import _background as background
-from ._codecs import T
 from ._partition_keys import PartitionKeys, SortKey
 from ._query import AsyncQuery
 from ._results import Versioned
 
-Begin = Callable[[], Coroutine[Any, Any, tuple[PartitionKeys, AsyncQuery[T]]]]
+type Begin[T] = Callable[[], Coroutine[Any, Any, tuple[PartitionKeys, AsyncQuery[T]]]]
 
 
-class PartitionEntry(Versioned[T]):
+class PartitionEntry[T](Versioned[T]):
     """What a key holds, with its sort key. A program's tests make one as `PartitionEntry(17, Versioned.of("key", "hello"))`.
 
     Attributes:
@@ -31,7 +30,7 @@ class PartitionEntry(Versioned[T]):
 
 
 @dataclass(frozen=True)
-class PartitionPage(Generic[T]):
+class PartitionPage[T]:
     """Some entries of a partition key, in order.
 
     Attributes:
@@ -46,7 +45,7 @@ class PartitionPage(Generic[T]):
         return {"entries": [entry.to_dict() for entry in self.entries]} | ({"cursor": self.cursor} if self.cursor else {})
 
 
-class PartitionQuery(Iterable[PartitionEntry[T]]):
+class PartitionQuery[T](Iterable[PartitionEntry[T]]):
     """The entries of a range of sort keys. Each loop over it begins anew, and reads the pages as it needs them."""
 
     def __init__(self, begin: Begin[T]) -> None:
@@ -58,7 +57,7 @@ class PartitionQuery(Iterable[PartitionEntry[T]]):
             yield PartitionEntry(keys.sort_key(entry.key_bytes), entry)
 
 
-class AsyncPartitionQuery(AsyncIterable[PartitionEntry[T]]):
+class AsyncPartitionQuery[T](AsyncIterable[PartitionEntry[T]]):
     """A `PartitionQuery` for `async for`."""
 
     def __init__(self, begin: Begin[T]) -> None:

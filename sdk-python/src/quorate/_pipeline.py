@@ -50,7 +50,7 @@ _UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
 class PipelineEvents(Protocol):
     """What a pipeline tells its node."""
 
-    def on_greeting(self, pipeline: "Pipeline") -> None: ...
+    def on_greeting(self, pipeline: Pipeline) -> None: ...
 
     def on_answer(self, epoch: int) -> None: ...
 
@@ -326,7 +326,7 @@ class Pipeline:
             self.pulse.overloaded_at = time.monotonic()
         attempt.end(error)
 
-    def _accept_greeting(self, greeting: "pb.PipelineResponse.Greeting", now: float) -> None:
+    def _accept_greeting(self, greeting: pb.PipelineResponse.Greeting, now: float) -> None:
         self._connect_timeout.reschedule(None)
         self._greeted = True
         self._boot = greeting.boot

@@ -2,9 +2,6 @@
 
 import os
 from collections.abc import Callable
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 _forks = 0
 
@@ -26,7 +23,7 @@ def this_process() -> tuple[int, int]:
     return os.getpid(), _forks
 
 
-class PerProcess(Generic[T]):
+class PerProcess[T]:
     """A value that each process makes for itself.
 
     The values of ancestors stay referenced and untouched, because closing their sockets or selectors would disturb the ancestors.

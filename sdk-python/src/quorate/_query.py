@@ -3,17 +3,16 @@
 import math
 from collections import deque
 from collections.abc import Callable
-from typing import Generic
 
 from . import _messages as pb
 from ._call import Call, Target
-from ._codecs import Codec, Merged, T
+from ._codecs import Codec, Merged
 from ._paging import AsyncEntries, Entries
 from ._results import Versioned, to_entry
 from ._sessions import Sessions
 
 
-class QueryPages(Generic[T]):
+class QueryPages[T]:
     """Holds one page. If reading the next one fails, nothing changes, so the query can go on.
 
     The limit of the request is the size of a page, and `limit` that of the whole query.
@@ -69,13 +68,13 @@ class QueryPages(Generic[T]):
         self._has_more = False
 
 
-class Query(Entries[T]):
+class Query[T](Entries[T]):
     """The entries of a query, for one thread. After `break` or a QuorateError, another loop continues where the query has stopped."""
 
     _call = "query"
 
 
-class AsyncQuery(AsyncEntries[T]):
+class AsyncQuery[T](AsyncEntries[T]):
     """A `Query` for `async for`, in one task."""
 
     _call = "query"

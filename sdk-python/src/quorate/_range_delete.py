@@ -2,9 +2,8 @@
 
 import asyncio
 from collections.abc import AsyncIterable, Awaitable, Callable
-from typing import Generic, NamedTuple
+from typing import NamedTuple
 
-from ._codecs import T
 from ._errors import QuorateError
 from ._keys import key_text
 from ._many import MAX_AT_ONCE
@@ -21,7 +20,7 @@ class _Found(NamedTuple):
     partial: bool
 
 
-class RangeDelete(Generic[T]):
+class RangeDelete[T]:
     """Each delete has the context of its entry, because one without may leave siblings, or be refused by the bucket's policy."""
 
     def __init__(self, read: Callable[[bytes], Awaitable[Versioned[T]]], delete: Callable[[bytes, bytes], Awaitable[object]]) -> None:

@@ -1,16 +1,13 @@
 """A bounded memory of the keys that a client has written."""
 
 from collections import Counter, OrderedDict
-from typing import Generic, TypeVar
 
 from ._keys import BucketKey
 
 MAX_KEYS = 65536
 
-T = TypeVar("T")
 
-
-class RecentKeys(Generic[T]):
+class RecentKeys[T]:
     """Holds a value for each of the keys that were written last, and counts those that it forgets. Callers hold the key's lane."""
 
     def __init__(self, counters: Counter[str], counter_name: str) -> None:

@@ -4,16 +4,14 @@ import base64
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from . import _messages as pb
-from ._codecs import Codec, Merged, T, decode
+from ._codecs import Codec, Merged, decode
 from ._errors import QuorateError
 from ._expiry import latest_expiry
 from ._keys import Key, key_bytes, key_text
 from ._partition_keys import SortKey, split_key
-
-V = TypeVar("V")
 
 # Stands for the context that a scan or query with `keys_only` has not fetched. An empty one would claim that the key was absent.
 KEYS_ONLY_CONTEXT = b"keys-only"
@@ -79,7 +77,7 @@ class IncrementResult:
     expires_in: float | None = None
 
 
-class Versioned(Generic[T]):
+class Versioned[T]:
     """What a key holds. That is usually one value or none, but concurrent writes leave several siblings.
 
     Attributes:
@@ -123,9 +121,9 @@ class Versioned(Generic[T]):
         self._expires_at = _to_datetime(latest_expiry(siblings))
 
     @staticmethod
-    def of(
+    def of[V](
         key: Key, *siblings: V, context: bytes = b"", version: int = 0, expires_at: datetime | None = None, separator: Key = ""
-    ) -> "Versioned[V]":
+    ) -> Versioned[V]:
         """Makes the result of a read, or an entry of a scan or watch, for a program's tests. Without siblings, the key is absent.
 
         With the bucket's `separator`, the entry has a partition key and a sort key.
@@ -202,7 +200,7 @@ def _for_json(value: object) -> object:
     return sorted(value) if isinstance(value, set) else value
 
 
-def to_entry(codec: Codec[T] | Merged[T], entry: "pb.ScanResponse.Entry", separator: bytes, *, keys_only: bool = False) -> Versioned[T]:
+def to_entry[T](codec: Codec[T] | Merged[T], entry: pb.ScanResponse.Entry, separator: bytes, *, keys_only: bool = False) -> Versioned[T]:
     if keys_only:
         return Versioned(codec, key_text(entry.key), (), KEYS_ONLY_CONTEXT, partial=False, keys_only=True, separator=separator)
     return Versioned(codec, key_text(entry.key), entry.siblings, entry.context, entry.partial, separator=separator)

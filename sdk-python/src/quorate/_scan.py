@@ -3,11 +3,10 @@
 import itertools
 from collections import deque
 from collections.abc import Callable
-from typing import Generic
 
 from . import _messages as pb
 from ._call import Call, Target
-from ._codecs import Codec, Merged, T
+from ._codecs import Codec, Merged
 from ._hash import key_hash
 from ._node import Node
 from ._paging import AsyncEntries, Entries
@@ -18,7 +17,7 @@ from ._sessions import Sessions
 from ._types import checked_placement
 
 
-class Cursor(Generic[T]):
+class Cursor[T]:
     """Holds one page. If reading the next one fails, nothing changes, so the scan can go on."""
 
     def __init__(
@@ -76,7 +75,7 @@ class Cursor(Generic[T]):
         return lambda key: LastKey(bucket_id, key_hash(ring.hash_seed, bucket_id, key, separator))
 
 
-class Scan(Entries[T]):
+class Scan[T](Entries[T]):
     """The entries of a scan, for one thread. After `break` or a QuorateError, another loop continues where the scan has stopped."""
 
     _call = "scan"
@@ -91,7 +90,7 @@ class Scan(Entries[T]):
         return self._cursor.position
 
 
-class AsyncScan(AsyncEntries[T]):
+class AsyncScan[T](AsyncEntries[T]):
     """A `Scan` for `async for`, in one task."""
 
     _call = "scan"

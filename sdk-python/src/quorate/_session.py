@@ -5,9 +5,11 @@ import time
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, suppress
 
+from google.protobuf.message import Message
+
 from . import _messages as pb
 from ._attempt import TRANSACTIONS, Operation
-from ._call import Call, Response, Target
+from ._call import Call, Target
 from ._errors import QuorateError
 from ._keys import key_text
 from ._lanes import Lanes
@@ -39,7 +41,9 @@ class Session:
         self._last_fetched = 0  # The number of the last fetch that brought a ring.
         self._refreshing = False
 
-    async def run(self, call: Call[Response], name_keys: Callable[[QuorateError], QuorateError] | None = None) -> Response:
+    async def run[Response: Message](
+        self, call: Call[Response], name_keys: Callable[[QuorateError], QuorateError] | None = None
+    ) -> Response:
         """Returns the response, or raises QuorateError. That has the target's key, unless a call with several gives `name_keys`."""
         began = time.monotonic()
         target = call.target

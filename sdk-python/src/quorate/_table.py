@@ -8,7 +8,7 @@ from typing import Any, Self
 from . import _messages as pb
 from ._actions import Action, Actions, Item, Keys, item_of, new_fields
 from ._call import Target
-from ._codecs import T, decode
+from ._codecs import decode
 from ._errors import QuorateError
 from ._expiry import keep_expiry
 from ._failed import describe
@@ -62,7 +62,7 @@ class _Entry:
                 keep_expiry(fields.kept_expiry, siblings)
         return Action(self.item, fields)
 
-    def _sum(self, first: "pb.TransactWriteRequest.Action", second: "pb.TransactWriteRequest.Action") -> "pb.TransactWriteRequest.Action":
+    def _sum(self, first: pb.TransactWriteRequest.Action, second: pb.TransactWriteRequest.Action) -> pb.TransactWriteRequest.Action:
         """All bounds apply to the sum. The first TTL counts, since that increment would have created the key."""
         total = first.increment + second.increment
         if not -(2**63) <= total < 2**63:
@@ -103,7 +103,7 @@ class Table(Actions):
         self._gets_at_end = 0
         self._keyless: QuorateError | None = None  # This is the failure of a get that has not come as far as its entry.
 
-    def get(self, bucket: Keys[T], key: Key | SortKey) -> Coroutine[Any, Any, T | None]:
+    def get[T](self, bucket: Keys[T], key: Key | SortKey) -> Coroutine[Any, Any, T | None]:
         """The get is under way from this call on, also if its task has not begun when the function returns."""
         token = object()
         self._gets.add(token)
@@ -120,7 +120,7 @@ class Table(Actions):
         self._ended = True
         self._gets_at_end = len(self._gets)
 
-    async def _get(self, bucket: Keys[T], key: Key | SortKey) -> T | None:
+    async def _get[T](self, bucket: Keys[T], key: Key | SortKey) -> T | None:
         self._check_open()
         item = item_of(bucket, key)
         try:

@@ -5,11 +5,10 @@ import inspect
 import random
 import time
 from collections.abc import Awaitable, Callable, Coroutine
-from typing import Any, TypeVar, Unpack
+from typing import Any, Unpack
 
 from . import _background as background
 from ._actions import Bounds, Keys
-from ._codecs import T
 from ._errors import FailedAction, LeaseLostError, ManyKeysError, QuorateError, refused
 from ._keys import Key
 from ._lease import AsyncLease, Lease
@@ -23,8 +22,6 @@ PAUSE_FACTORS = (4, 16, 64)  #: A pause is random, up to this multiple of the ro
 MAX_PAUSE_SHARE = 0.25  #: Of the time that is left.
 MIN_ROUNDS_LEFT = 3  #: A round that runs into the deadline would turn a clear refusal into an unknown outcome.
 
-Result = TypeVar("Result")
-
 
 class _Changes:
     """What the functions of both clients share. `bucket` may also be a partition, and `key` is then a sort key."""
@@ -32,7 +29,7 @@ class _Changes:
     def __init__(self, table: Table) -> None:
         self._table = table
 
-    def put(self, bucket: Keys[T], key: Key | SortKey, value: T, *, ttl: float | None = None, keep_ttl: bool | None = None) -> None:
+    def put[T](self, bucket: Keys[T], key: Key | SortKey, value: T, *, ttl: float | None = None, keep_ttl: bool | None = None) -> None:
         """Stores a value at the commit. A key that the function has read keeps its expiry, unless you give `ttl` or `keep_ttl`."""
         self._table.put(bucket, key, value, ttl=ttl, keep_ttl=keep_ttl)
 
@@ -61,7 +58,7 @@ class Tx(_Changes):
     A read that fails also fails the call, even if the function catches the error, unless a later get has read that key.
     """
 
-    def get(self, bucket: Keys[T], key: Key | SortKey) -> T | None:
+    def get[T](self, bucket: Keys[T], key: Key | SortKey) -> T | None:
         """Returns the value, or None if the key is absent. Later gets return the same, or what the function has put or deleted."""
         return background.run(self._table.get(bucket, key))
 
@@ -69,7 +66,7 @@ class Tx(_Changes):
 class AsyncTx(_Changes):
     """A `Tx` whose gets must all be awaited, also several at once. Its other calls send nothing, and are not awaited."""
 
-    def get(self, bucket: Keys[T], key: Key | SortKey) -> Coroutine[Any, Any, T | None]:
+    def get[T](self, bucket: Keys[T], key: Key | SortKey) -> Coroutine[Any, Any, T | None]:
         """Returns the value, or None if the key is absent. Later gets return the same, or what the function has put or deleted."""
         return self._table.get(bucket, key)
 
@@ -125,7 +122,7 @@ class _Rounds:
         return random.random() * min(factor * round_seconds, MAX_PAUSE_SHARE * seconds_left)
 
 
-async def transact(sessions: Sessions, function: Callable[[AsyncTx], Awaitable[Result]], timeout_seconds: float | None) -> Result:
+async def transact[Result](sessions: Sessions, function: Callable[[AsyncTx], Awaitable[Result]], timeout_seconds: float | None) -> Result:
     rounds = _Rounds(sessions, timeout_seconds)
     while True:
         try:
@@ -143,7 +140,7 @@ async def transact(sessions: Sessions, function: Callable[[AsyncTx], Awaitable[R
     raise TypeError("the function of AsyncClient.transact must be async; nothing was written")
 
 
-def transact_blocking(sessions: Sessions, function: Callable[[Tx], Result], timeout_seconds: float | None) -> Result:
+def transact_blocking[Result](sessions: Sessions, function: Callable[[Tx], Result], timeout_seconds: float | None) -> Result:
     """The function runs in the caller's thread, so it may block and call the client."""
     rounds = _Rounds(sessions, timeout_seconds)
     while True:

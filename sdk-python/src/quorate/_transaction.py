@@ -139,7 +139,7 @@ def _target(keys: Sequence[BucketKey], deadline: float) -> Target:
     return Target(*keys[0], deadline, {})
 
 
-def _needs_values_level(fields: "pb.TransactWriteRequest.Action") -> bool:
+def _needs_values_level(fields: pb.TransactWriteRequest.Action) -> bool:
     return fields.keep_ttl or fields.HasField("if_value") or fields.HasField("at_least") or fields.HasField("at_most")
 
 

@@ -6,11 +6,11 @@ import enum
 import random
 import time
 from collections.abc import Callable
-from typing import Generic, NamedTuple, cast
+from typing import NamedTuple, cast
 
 from . import _messages as pb
 from ._call import IDEMPOTENT, PERSISTENT, Retries, Target
-from ._codecs import COUNTER, Codec, Merged, T, decode, encode
+from ._codecs import COUNTER, Codec, Merged, decode, encode
 from ._errors import QuorateError, refused
 from ._options import Options, refuse_awaitable
 from ._requests import delete_request, get_call, put_request
@@ -33,15 +33,15 @@ class Deletion(enum.Enum):
 
 #: The function of an update returns this to delete the key. None would be too easy to return: `lambda cart: cart.add("book")` does.
 DELETE = Deletion.DELETE
-Change = Callable[[T | None], T | Deletion]
+type Change[T] = Callable[[T | None], T | Deletion]
 
 
-class Updated(NamedTuple, Generic[T]):
+class Updated[T](NamedTuple):
     value: T | None
     response: WriteResponse | pb.GetResponse  #: This is the answer to the read if there was nothing to delete.
 
 
-class Update(Generic[T]):
+class Update[T]:
     """One update, in as many rounds of a read and a write as it needs. The caller holds the key's lane."""
 
     def __init__(self, session: Session, target: Target, codec: Codec[T] | Merged[T]) -> None:
@@ -124,7 +124,7 @@ class Update(Generic[T]):
         return response
 
 
-def _apply(change: Change[T], current: T | None) -> T | Deletion:
+def _apply[T](change: Change[T], current: T | None) -> T | Deletion:
     value = change(current)
     if value is None:
         raise TypeError("the function of an update has returned None; return the new value, or quorate.DELETE")
@@ -132,5 +132,5 @@ def _apply(change: Change[T], current: T | None) -> T | Deletion:
     return value
 
 
-def _unchanged(value: T | None) -> T:
+def _unchanged[T](value: T | None) -> T:
     return cast(T, value)

@@ -5,12 +5,11 @@ import copy
 import time
 from collections.abc import AsyncIterator, Callable, Iterator
 from dataclasses import dataclass, replace
-from typing import Generic
 
 from . import _background as background
 from . import _messages as pb
 from ._call import PERSISTENT, Call, Target
-from ._codecs import Codec, Merged, T
+from ._codecs import Codec, Merged
 from ._errors import QuorateError
 from ._node import Node
 from ._requests import read_options
@@ -25,7 +24,7 @@ _HASH_BYTES = 16
 
 
 @dataclass(frozen=True)
-class WatchPage(Generic[T]):
+class WatchPage[T]:
     """One step of a watch. Handle its entries, and then store its cursor.
 
     Attributes:
@@ -53,7 +52,7 @@ def hash_range(part: tuple[int, int] | None) -> tuple[bytes, bytes]:
 
 
 @dataclass
-class Feed(Generic[T]):
+class Feed[T]:
     """Reads the page at a position. It keeps no position itself, so a read that fails or is interrupted loses nothing."""
 
     sessions: Sessions
@@ -117,7 +116,7 @@ class Feed(Generic[T]):
         return self.separator
 
 
-class Progress(Generic[T]):
+class Progress[T]:
     """How far a watch has come. A loop shows that it has handled a page by asking for the next one."""
 
     def __init__(self, position: WatchPosition) -> None:
@@ -134,7 +133,7 @@ class Progress(Generic[T]):
         return page
 
 
-class Watch(Iterator[WatchPage[T]]):
+class Watch[T](Iterator[WatchPage[T]]):
     """The endless pages of a watch, for one thread.
 
     If a loop is left by an error or by `break`, the next loop begins with the same page again, since it may be only half handled. A page
@@ -155,7 +154,7 @@ class Watch(Iterator[WatchPage[T]]):
         return page
 
 
-class AsyncWatch(AsyncIterator[WatchPage[T]]):
+class AsyncWatch[T](AsyncIterator[WatchPage[T]]):
     """A `Watch` for `async for`, in one task."""
 
     def __init__(self, feed: Feed[T], progress: Progress[T]) -> None:
@@ -177,7 +176,7 @@ class AsyncWatch(AsyncIterator[WatchPage[T]]):
 
 
 @dataclass
-class _Loop(Iterator[WatchPage[T]]):
+class _Loop[T](Iterator[WatchPage[T]]):
     watch: Watch[T]
     progress: Progress[T]
     has_page: bool = False
@@ -192,7 +191,7 @@ class _Loop(Iterator[WatchPage[T]]):
 
 
 @dataclass
-class _AsyncLoop(AsyncIterator[WatchPage[T]]):
+class _AsyncLoop[T](AsyncIterator[WatchPage[T]]):
     watch: AsyncWatch[T]
     progress: Progress[T]
     has_page: bool = False
