@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from machines import OWN, Machines
 from pod import Pod
-from waiting import PATIENCE_SECONDS, Json, T, expect, within
+from waiting import PATIENCE_SECONDS, Json, expect, within
 
 
 class Namespace:
@@ -53,7 +53,7 @@ class Namespace:
             each["metadata"]["name"]: each for each in self.machines.api.call("GET", f"/{group}/namespaces/{self.name}/{kind}")["items"]
         }
 
-    def until(self, what: str, condition: Callable[[], T], pause: float = 1) -> T:
+    def until[T](self, what: str, condition: Callable[[], T], pause: float = 1) -> T:
         began = time.monotonic()
         value = within(PATIENCE_SECONDS, condition, pause)
         expect(value, f"not within {PATIENCE_SECONDS} s: {what}")

@@ -12,7 +12,7 @@ test("values, bulk calls, the iterator and clear", async (t) => {
   assert.deepEqual(await keyv.get("cart"), { book: 2 });
   await keyv.setMany([{ key: "a", value: 1 }, { key: "b", value: 2 }, { key: "c", value: 3 }]);
   assert.deepEqual(await keyv.get(["a", "b", "absent"]), [1, 2, undefined]);
-  assert.equal(await keyv.delete(["a", "b"]), true);
+  assert.deepEqual(await keyv.delete(["a", "b"]), [true, true]);
 
   const keys = [];
   for await (const [key] of keyv.iterator()) keys.push(key);

@@ -37,6 +37,9 @@ CacheSessionTests = importlib.import_module("sessions_tests.tests").CacheSession
 for name in "test_touch", "test_forever_timeout", "test_zero_timeout":
     pytest.mark.skipif(not os.environ.get("SHORT_EXPIRIES"), reason="it needs an idle machine")(getattr(RedisCacheTests, name))
 
+# Only this test sends the command. Django's cache does not.
+pytest.mark.skip(reason="the gateway does not serve CLIENT INFO")(RedisCacheTests.test_client_driver_info)
+
 
 def test_a_timeout_is_set_changed_and_removed() -> None:
     """This sends the commands of those three tests, with times that no stall reaches."""
