@@ -61,7 +61,7 @@
     <gson.version>2.15.0</gson.version>
     <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
     <guava.version>33.8.0-jre</guava.version>
-    <lmdbjava.version>0.10.0</lmdbjava.version>
+    <lmdbjava.version>0.9.3</lmdbjava.version>
     <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <jedis.version>8.0.2</jedis.version>
