@@ -465,8 +465,8 @@ class DevFoldersTest {
     void twoCommandsAtOnceStartEachNodeOnce() throws IOException {
         Path starts = temporary.resolve("starts");
         nodeIs("echo started >>" + starts + "; exec sleep 600");
-        CompletableFuture<Run> other =
-                CompletableFuture.supplyAsync(() -> kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "200ms"));
+        CompletableFuture<Run> other = CompletableFuture.supplyAsync(
+                () -> kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "200ms"), task -> new Thread(task).start());
         Run one = kvctl(shop, "dev", "up", "--nodes", "1", "--wait", "200ms");
         assertThat(List.of(one.exitCode(), other.join().exitCode())).doesNotContain(0);
         await().until(() -> Files.exists(starts) && Files.size(starts) > 0);

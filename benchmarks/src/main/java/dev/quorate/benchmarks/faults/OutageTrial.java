@@ -110,16 +110,18 @@ final class OutageTrial {
     }
 
     private CompletableFuture<Void> start(ClusterFile.Node victim) {
-        return CompletableFuture.runAsync(() -> {
-            try {
-                cluster.start(List.of(victim), plan.patience());
-            } catch (IOException failed) {
-                throw new CompletionException(failed);
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new CompletionException(interrupted);
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        cluster.start(List.of(victim), plan.patience());
+                    } catch (IOException failed) {
+                        throw new CompletionException(failed);
+                    } catch (InterruptedException interrupted) {
+                        Thread.currentThread().interrupt();
+                        throw new CompletionException(interrupted);
+                    }
+                },
+                task -> new Thread(task, "restart").start());
     }
 
     private static void await(CompletableFuture<Void> started) {

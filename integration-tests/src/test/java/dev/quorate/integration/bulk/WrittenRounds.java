@@ -71,12 +71,14 @@ final class WrittenRounds {
     /** Returns the rounds that were acknowledged before the command began. */
     int during(QuorateClient client, Runnable command) throws Exception {
         AtomicBoolean running = new AtomicBoolean(true);
-        CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
-            while (running.get()) {
-                write(client, rounds.get());
-                rounds.incrementAndGet();
-            }
-        });
+        CompletableFuture<Void> load = CompletableFuture.runAsync(
+                () -> {
+                    while (running.get()) {
+                        write(client, rounds.get());
+                        rounds.incrementAndGet();
+                    }
+                },
+                task -> new Thread(task).start());
         try {
             await().until(() -> load.isDone() || rounds.get() >= ROUNDS_BEFORE);
             int promised = rounds.get();

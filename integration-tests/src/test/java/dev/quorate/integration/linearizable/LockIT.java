@@ -133,11 +133,13 @@ final class LockIT {
     @Test
     void atLeastLeavesTheValueOfASuccessorAlone() throws Exception {
         Path file = folder.resolve("job");
-        CompletableFuture<String> lock = CompletableFuture.supplyAsync(() -> exitsWith(
-                0,
-                "lock broken -b locks" + PATIENTLY + "--at-least 1h -- sh -c",
-                "echo $$ >$0.new; mv $0.new $0; while [ -e $0 ]; do sleep 0.05; done",
-                file.toString()));
+        CompletableFuture<String> lock = CompletableFuture.supplyAsync(
+                () -> exitsWith(
+                        0,
+                        "lock broken -b locks" + PATIENTLY + "--at-least 1h -- sh -c",
+                        "echo $$ >$0.new; mv $0.new $0; while [ -e $0 ]; do sleep 0.05; done",
+                        file.toString()),
+                task -> new Thread(task).start());
         processNamedIn(file);
 
         exitsWith(0, "put broken successor -b locks");

@@ -119,9 +119,10 @@ final class RescuedWritesIT {
     /** With its stalled disk, the node waits for its own copy after every few keys. */
     private void killDuringAnApply() throws Exception {
         loner.disturb(DiskFault.STALLED);
-        CompletableFuture<?> applying =
-                CompletableFuture.supplyAsync(() -> loner.askAdmin(channel -> RescueServiceGrpc.newBlockingStub(channel)
-                        .applyRescuedWrites(ApplyRescuedWritesRequest.getDefaultInstance())));
+        CompletableFuture<?> applying = CompletableFuture.supplyAsync(
+                () -> loner.askAdmin(channel -> RescueServiceGrpc.newBlockingStub(channel)
+                        .applyRescuedWrites(ApplyRescuedWritesRequest.getDefaultInstance())),
+                task -> new Thread(task).start());
         Polls.sparingly("some are applied")
                 .until(() -> kvctl("scan --keys-only").out().contains("order"));
         loner.kill();

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,15 @@ import org.jspecify.annotations.Nullable;
  * it answers pings itself, so that the node looks neither silent nor late. And it asks the node again for what a starved node refuses.
  */
 final class RelayStream implements StreamObserver<PipelineResponse> {
-    private static final Executor LATE = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
-    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    /** A task may wait for a stream that a test holds up. In the common pool, it would also hold up the ends of processes. */
+    private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "relay");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private static final Executor LATE = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS, THREADS);
+    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, THREADS);
 
     private static final long MAX_QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 

@@ -118,14 +118,16 @@ final class UsersIT {
         try (QuorateClient client = client(former);
                 QuorateClient forgotten = client(former)) {
             forgotten.bucket("default").get("eu-1");
-            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
-                while (running.get()) {
-                    String key = "eu-" + SECRET + calls.incrementAndGet();
-                    Starvation.outlast(
-                            () -> client.bucket("default").put(key, SECRET.getBytes(StandardCharsets.UTF_8)));
-                    Starvation.outlast(() -> client.bucket("default").get(key));
-                }
-            });
+            CompletableFuture<Void> load = CompletableFuture.runAsync(
+                    () -> {
+                        while (running.get()) {
+                            String key = "eu-" + SECRET + calls.incrementAndGet();
+                            Starvation.outlast(
+                                    () -> client.bucket("default").put(key, SECRET.getBytes(StandardCharsets.UTF_8)));
+                            Starvation.outlast(() -> client.bucket("default").get(key));
+                        }
+                    },
+                    task -> new Thread(task).start());
             Runnable someCalls = () -> {
                 long goal = calls.get() + 100;
                 await().until(() -> load.isDone() || calls.get() > goal);

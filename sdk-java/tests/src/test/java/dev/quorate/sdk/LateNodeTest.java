@@ -359,7 +359,7 @@ class LateNodeTest implements Closeable {
         sick.reaction = request -> request.ifAbsent() ? new Reaction.Serve() : new Reaction.Silence();
         connect();
         Lease lease = bucket.lease("k", Duration.ofHours(1));
-        CompletableFuture<Void> renewal = CompletableFuture.runAsync(lease::renew);
+        CompletableFuture<Void> renewal = CompletableFuture.runAsync(lease::renew, task -> new Thread(task).start());
         await().until(() -> sick.count("put") == 2);
 
         greetAndMakeTheSickNodeLate();
@@ -459,7 +459,8 @@ class LateNodeTest implements Closeable {
         fit.reaction =
                 request -> request.kind().equals("put") && fit.count("put") == 1 ? UNAPPLIED : new Reaction.Serve();
         connect();
-        CompletableFuture<Void> renewal = CompletableFuture.runAsync(bucket.lease("k", Duration.ofHours(1))::renew);
+        CompletableFuture<Void> renewal = CompletableFuture.runAsync(
+                bucket.lease("k", Duration.ofHours(1))::renew, task -> new Thread(task).start());
         await().until(() -> sick.count("put") == 2);
 
         greetAndMakeTheSickNodeLate();

@@ -86,10 +86,12 @@ class LeaseEndTest implements Closeable {
             return new Reaction.Delay(answer);
         };
         // The failed call waits so long for the deletion, which in turn waits for the answer.
-        CompletableFuture<Void> clock = CompletableFuture.runAsync(() -> {
-            time.awaitWaitOf(Duration.ofSeconds(1));
-            time.advance(Duration.ofSeconds(1));
-        });
+        CompletableFuture<Void> clock = CompletableFuture.runAsync(
+                () -> {
+                    time.awaitWaitOf(Duration.ofSeconds(1));
+                    time.advance(Duration.ofSeconds(1));
+                },
+                task -> new Thread(task).start());
 
         assertThatThrownBy(() -> locks.lease("k", HOUR, LeaseOptions.DEFAULT.withUnlimitedWait()))
                 .isInstanceOfSatisfying(

@@ -92,7 +92,8 @@ class GatewayLimitsTest {
     void aLargeCommandWaitsForMemoryWhileSmallOnesGoOn() throws Exception {
         RespClient holder = holdNearlyAllMemory();
         RespClient waiting = gateway.client();
-        CompletableFuture<String> reply = CompletableFuture.supplyAsync(() -> waiting.call("SET k " + LARGE));
+        CompletableFuture<String> reply =
+                CompletableFuture.supplyAsync(() -> waiting.call("SET k " + LARGE), task -> new Thread(task).start());
         gateway.awaitMetric("reading_pauses_total", count -> count > 0);
 
         assertThat(gateway.client().call("SET small 1")).isEqualTo("+OK");

@@ -187,7 +187,8 @@ class GatewayTest {
         assertThat(gateway.http("/readyz")).startsWith("HTTP/1.1 200");
         assertThat(gateway.http("/other")).startsWith("HTTP/1.1 404");
 
-        CompletableFuture<Void> stopped = CompletableFuture.runAsync(gateway.running()::close);
+        CompletableFuture<Void> stopped =
+                CompletableFuture.runAsync(gateway.running()::close, task -> new Thread(task).start());
         assertThat(idle.isClosedByServer()).isTrue();
         assertThat(gateway.http("/servingz")).startsWith("HTTP/1.1 503");
         assertThat(gateway.http("/readyz")).startsWith("HTTP/1.1 503");

@@ -85,11 +85,13 @@ class SnapshotsTest {
     @Test
     void aPartBesideWritesFlushesAndMergesIsTheStateAfterOneBatch() throws Exception {
         AtomicBoolean writing = new AtomicBoolean(true);
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-            while (writing.get()) {
-                write(1);
-            }
-        });
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    while (writing.get()) {
+                        write(1);
+                    }
+                },
+                task -> new Thread(task).start());
         Map<Part, Integer> acknowledged = new HashMap<>();
         try {
             for (int part = 0; part < 6; part++) {
