@@ -104,7 +104,8 @@
     <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
     <surefire.version>3.7.0</surefire.version>
     <!-- LMDB's direct-buffer proxy reaches into these. -->
-    <jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</jvm.flags>
+    <jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED ${jvm.native.flags}</jvm.flags>
+    <jvm.native.flags></jvm.native.flags>
     <!-- A laptop runs Maven, this JVM and the processes that a test starts side by side. -->
     <test.memory>-Xmx1g -XX:+ExitOnOutOfMemoryError</test.memory>
     <!-- Tests provoke errors, whose logs would hide the progress. What a test prints goes into its report, in target/*-reports. -->
@@ -516,6 +517,14 @@
       <properties>
         <errorprone.version>2.54.0</errorprone.version>
         <nullaway.version>0.14.4</nullaway.version>
+      </properties>
+    </profile>
+    <!-- The tests let libraries use native code and memory without a warning, as the launchers do. -->
+    <profile>
+      <id>native-access</id>
+      <activation><jdk>[23,)</jdk></activation>
+      <properties>
+        <jvm.native.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.native.flags>
       </properties>
     </profile>
     <!-- Older versions of macOS have no C.UTF-8. -->
