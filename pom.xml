@@ -48,7 +48,6 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <grpc.version>1.86.0</grpc.version>
-    <grpc-codegen.version>${grpc.version}</grpc-codegen.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- The oldest that programs may use beside the SDK; OwnProjectIT does. sdk-java/README.md names them. -->
     <protobuf.oldest>3.25.9</protobuf.oldest>
@@ -61,7 +60,7 @@
     <gson.version>2.15.0</gson.version>
     <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
     <guava.version>33.8.0-jre</guava.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
     <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <jedis.version>8.0.2</jedis.version>
@@ -402,7 +401,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
       </plugins>
     </pluginManagement>

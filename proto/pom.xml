@@ -41,7 +41,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
@@ -54,14 +54,14 @@
                 <include>quorate/admin/**</include>
                 <include>quorate/backup/**</include>
               </includes>
-              <binaryMavenPlugins>
-                <binaryMavenPlugin>
+              <plugins>
+                <plugin kind="binary-maven">
                   <groupId>io.grpc</groupId>
                   <artifactId>protoc-gen-grpc-java</artifactId>
-                  <version>${grpc-codegen.version}</version>
+                  <version>${grpc.version}</version>
                   <options>@generated=omit</options>
-                </binaryMavenPlugin>
-              </binaryMavenPlugins>
+                </plugin>
+              </plugins>
             </configuration>
           </execution>
           <!-- What ProtoLintTest and ProtoCompatibilityTest read, comments and all. Apart from the sources, which a descriptor file would

@@ -41,7 +41,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <!-- Generated code needs a runtime at least as new as its protoc, and programs bring their own: gRPC itself still asks for 3.25. -->
-          <protocVersion>${protobuf.oldest}</protocVersion>
+          <protoc>${protobuf.oldest}</protoc>
           <sourceDirectories>
             <sourceDirectory>../src/main/proto</sourceDirectory>
           </sourceDirectories>
@@ -49,14 +49,14 @@
             <include>quorate/kv/**</include>
           </includes>
           <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc-codegen.version}</version>
+              <version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>

@@ -24,9 +24,9 @@
       <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
       <plugin>
-        <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+        <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.oldest}</protocVersion>
+          <protoc>${protobuf.oldest}</protoc>
           <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
         </configuration>
         <executions><execution><goals><goal>generate</goal></goals></execution></executions>

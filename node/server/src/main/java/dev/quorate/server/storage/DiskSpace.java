@@ -60,7 +60,7 @@ public final class DiskSpace {
         if (failure instanceof Env.MapFullException) {
             return failure;
         }
-        int code = failure instanceof LmdbNativeException error ? error.getResultCode() : 0;
+        int code = failure instanceof LmdbNativeException error ? error.resultCode() : 0;
         if (code == EIO || code == EROFS) {
             // LMDB reports this for a broken disk, which may have become read-only, and also if only a part of a write
             // had room.
@@ -70,12 +70,12 @@ public final class DiskSpace {
     }
 
     public static boolean isInputOutputError(Exception failure) {
-        return failure instanceof LmdbNativeException error && error.getResultCode() == EIO;
+        return failure instanceof LmdbNativeException error && error.resultCode() == EIO;
     }
 
     /** Writing a run needs a file descriptor, and connections may have taken the last one. */
     public static boolean isLackOfDescriptors(Exception failure) {
-        return failure instanceof LmdbNativeException error && TOO_MANY_FILES.contains(error.getResultCode());
+        return failure instanceof LmdbNativeException error && TOO_MANY_FILES.contains(error.resultCode());
     }
 
     public long freeBytes() {

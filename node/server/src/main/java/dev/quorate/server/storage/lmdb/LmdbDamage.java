@@ -23,7 +23,7 @@ public final class LmdbDamage {
 
     /** The function of lmdb.h that lmdbjava does not bind. Public, because JNR implements it in another class loader. */
     public interface Assertions {
-        int mdb_env_set_assert(Pointer env, AssertionHandler handler);
+        int mdb_env_set_assert(long env, AssertionHandler handler);
     }
 
     /** LMDB aborts the process when this returns. */
@@ -81,7 +81,7 @@ public final class LmdbDamage {
             pointer.setAccessible(true);
             LibraryLoader.create(Assertions.class)
                     .load(library)
-                    .mdb_env_set_assert((Pointer) pointer.invoke(env), handler);
+                    .mdb_env_set_assert((long) pointer.invoke(env), handler);
             return handler;
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unavailable) {
             // Callbacks need executable memory, which a hardened system may refuse.

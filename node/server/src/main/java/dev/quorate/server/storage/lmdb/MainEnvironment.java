@@ -54,19 +54,31 @@ final class MainEnvironment {
     @SuppressWarnings("try")
     MainEnvironment(Path directory, long mapBytes, boolean readAhead) throws IOException {
         try (ReaderTable readers = ReaderTable.prepare(directory, MAX_READERS)) {
-            this.env = Env.create()
-                    .setMapSize(mapBytes)
-                    .setMaxDbs(Table.values().length + 1)
-                    .setMaxReaders(MAX_READERS)
-                    .open(directory.toFile(), FILE_MODE, readAhead ? READ_AHEAD : NO_READ_AHEAD);
+            this.env = Env.builder()
+                    .mapSize(mapBytes)
+                    .maxDbs(Table.values().length + 1)
+                    .maxReaders(MAX_READERS)
+                    .filePermissions(FILE_MODE)
+                    .flags(readAhead ? READ_AHEAD : NO_READ_AHEAD)
+                    .open(directory);
         }
         try {
             this.fileKey = Files.readAttributes(LmdbFile.ofEnvironment(directory), BasicFileAttributes.class)
                     .fileKey();
             for (Table table : Table.values()) {
-                databases.put(table, env.openDbi(nameOf(table), DbiFlags.MDB_CREATE));
+                databases.put(
+                        table,
+                        env.dbiBuilder()
+                                .name(nameOf(table))
+                                .defaultComparator()
+                                .flags(DbiFlags.MDB_CREATE)
+                                .open());
             }
-            this.facts = env.openDbi(FACTS, DbiFlags.MDB_CREATE);
+            this.facts = env.dbiBuilder()
+                    .name(FACTS)
+                    .defaultComparator()
+                    .flags(DbiFlags.MDB_CREATE)
+                    .open();
         } catch (IOException | RuntimeException failure) {
             env.close();
             throw failure;

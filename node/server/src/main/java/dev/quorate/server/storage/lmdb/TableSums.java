@@ -139,7 +139,7 @@ public final class TableSums {
     void commit(MainEnvironment main, Txn<ByteBuffer> txn) {
         List<Long> facts =
                 Stream.of(Fact.values()).map(fact -> fact.get(main, txn)).toList();
-        value.clear().put(new StoredSums(txn.getId(), facts, present).encode()).flip();
+        value.clear().put(new StoredSums(txn.id(), facts, present).encode()).flip();
         main.facts.put(txn, key, value);
         txn.commit();
         committed.putAll(present);

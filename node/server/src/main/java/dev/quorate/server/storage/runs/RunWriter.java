@@ -55,16 +55,12 @@ final class RunWriter implements AutoCloseable {
         this.id = id;
         this.disk = disk;
         this.bitsPerKey = bitsPerKey;
-        this.env = Env.create()
-                .setMapSize(mapBytes)
-                .setMaxDbs(RunFile.MOST_TABLES)
-                .open(
-                        file.toFile(),
-                        RunFile.FILE_MODE,
-                        EnvFlags.MDB_NOSUBDIR,
-                        EnvFlags.MDB_NOLOCK,
-                        EnvFlags.MDB_NOSYNC,
-                        EnvFlags.MDB_NORDAHEAD);
+        this.env = Env.builder()
+                .mapSize(mapBytes)
+                .maxDbs(RunFile.MOST_TABLES)
+                .filePermissions(RunFile.FILE_MODE)
+                .flags(EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOLOCK, EnvFlags.MDB_NOSYNC, EnvFlags.MDB_NORDAHEAD)
+                .open(file);
         this.block = new BlockBuilder(env.stat().pageSize);
         this.txn = env.txnWrite();
         this.blocks = create(RunFile.BLOCKS);
@@ -73,7 +69,12 @@ final class RunWriter implements AutoCloseable {
     }
 
     private Dbi<ByteBuffer> create(String table) {
-        return env.openDbi(txn, table.getBytes(StandardCharsets.UTF_8), null, false, DbiFlags.MDB_CREATE);
+        return env.dbiBuilder()
+                .name(table.getBytes(StandardCharsets.UTF_8))
+                .nativeComparator()
+                .flags(DbiFlags.MDB_CREATE)
+                .txn(txn)
+                .open();
     }
 
     void add(RunCursor entry) {
