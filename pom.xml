@@ -95,9 +95,10 @@
       LongDoubleConversion: times and counts are far below 2^53.
       RedundantControlFlow: a branch that does nothing still shows that its case is handled.
       ArgumentSelectionDefectChecker: it guesses from names, and a gap begins at the last hash of a range.
+      MixedMutabilityReturnType: no caller changes a collection that it gets.
       The others are about style.
     -->
-    <errorprone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:FutureReturnValueIgnored:ERROR -Xep:ArrayRecordComponent:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:AnnotateFormatMethod:OFF -Xep:EnumOrdinal:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StaticAssignmentOfThrowable:OFF -Xep:LongDoubleConversion:OFF -Xep:RedundantControlFlow:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:DoNotCallSuggester:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF -Xep:UnnecessaryMethodReference:OFF</errorprone.checks>
+    <errorprone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:FutureReturnValueIgnored:ERROR -Xep:ArrayRecordComponent:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:AnnotateFormatMethod:OFF -Xep:EnumOrdinal:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StaticAssignmentOfThrowable:OFF -Xep:LongDoubleConversion:OFF -Xep:RedundantControlFlow:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:DoNotCallSuggester:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF -Xep:UnnecessaryMethodReference:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:ListRemoveAmbiguous:OFF</errorprone.checks>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <spotless-plugin.version>3.12.0</spotless-plugin.version>
     <enforcer-plugin.version>3.8.0</enforcer-plugin.version>

@@ -144,7 +144,7 @@ final class Seeds {
             return;
         }
         asking = false;
-        answers.sort(Comparator.comparing(answer -> settings.seeds().indexOf(answer.address())));
+        answers.sort(Comparator.comparingInt(answer -> settings.seeds().indexOf(answer.address())));
         Map<String, List<SeedRing>> clusters = new LinkedHashMap<>();
         for (SeedRing answer : answers) {
             clusters.computeIfAbsent(answer.ring().clusterId(), id -> new ArrayList<>())

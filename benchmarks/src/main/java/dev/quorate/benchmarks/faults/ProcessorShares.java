@@ -60,7 +60,7 @@ final class ProcessorShares {
     /** Threads of one core side by side, so that both are in one half. */
     private static List<Integer> byCore(List<Integer> processors) {
         return processors.stream()
-                .sorted(Comparator.comparing(ProcessorShares::firstOfCore).thenComparing(Comparator.naturalOrder()))
+                .sorted(Comparator.comparingInt(ProcessorShares::firstOfCore).thenComparing(Comparator.naturalOrder()))
                 .toList();
     }
 

@@ -108,7 +108,8 @@ class QueryTest {
         return key.hex().startsWith(asked.prefix.hex())
                 && key.compareTo(asked.start) >= 0
                 && (asked.end.isEmpty() || key.compareTo(asked.end) < 0)
-                && (asked.after.isEmpty() || (asked.reverse ? -1 : 1) * key.compareTo(asked.after) > 0);
+                && (asked.after.isEmpty()
+                        || (asked.reverse ? key.compareTo(asked.after) < 0 : key.compareTo(asked.after) > 0));
     }
 
     @Test

@@ -82,7 +82,7 @@ public final class OpenConnections {
                         .build();
             }
 
-            /** @param transport null if the connection never got ready */
+            // The transport is null if the connection never got ready.
             @Override
             public void transportTerminated(@Nullable Attributes transport) {
                 if (transport != null) {

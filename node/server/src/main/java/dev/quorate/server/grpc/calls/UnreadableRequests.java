@@ -90,7 +90,7 @@ public final class UnreadableRequests implements ServerInterceptor {
         ServerCall.Listener<Q> service = next.startCall(served, headers);
         served.servedBy(service);
         return new ForwardingServerCallListener<>() {
-            /** A refusal has told the service that the call is over. */
+            // A refusal has told the service that the call is over.
             @Override
             protected ServerCall.Listener<Q> delegate() {
                 return served.isRefused() ? new ServerCall.Listener<>() {} : service;
