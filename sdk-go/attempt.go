@@ -1,6 +1,7 @@
 package quorate
 
 import (
+	"context"
 	"sync/atomic"
 	"time"
 
@@ -65,6 +66,8 @@ type attempt struct {
 	sentAt atomic.Int64
 	// waitsFrom is the time from which a sent attempt counts as a waiting call. The lock of its pipeline guards it.
 	waitsFrom time.Duration
+	// cancelCall is nil unless the attempt has a unary call that waits for a change.
+	cancelCall atomic.Pointer[context.CancelFunc]
 	// done gets one value when outcome is set.
 	done    chan struct{}
 	outcome outcome
@@ -182,6 +185,9 @@ func (a *attempt) abandon(err *Error) outcome {
 		return outcome{node: a.node, err: err}
 	}
 	a.state.Store(attemptAbandoned)
+	if cancel := a.cancelCall.Load(); cancel != nil {
+		(*cancel)()
+	}
 	return outcome{node: a.node, err: err, sent: true, sentAt: a.sentTime()}
 }
 

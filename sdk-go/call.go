@@ -44,6 +44,8 @@ type call struct {
 	localOnly bool
 	// ofLease is true for the calls of a lease, which must not wait behind a backlog.
 	ofLease bool
+	// extraTime is added to the timeout.
+	extraTime time.Duration
 	// departure is nil unless several writes share the request.
 	departure *departure
 	// node gets the next round, and in the end is the one that has answered. If it is set at the start,
@@ -99,7 +101,7 @@ func run[R proto.Message](ctx context.Context, c *call) (R, error) {
 
 func (c *call) do(ctx context.Context) (proto.Message, error) {
 	c.began = time.Now()
-	c.deadline = c.client.deadline(ctx)
+	c.deadline = c.client.deadline(ctx).Add(c.extraTime)
 	c.halfTime = c.began.Add(c.deadline.Sub(c.began) / 2)
 	if err := c.prepare(ctx); err != nil {
 		return nil, c.finalError(ctx, err)

@@ -387,6 +387,10 @@ func (m *member) handle(_ any, stream grpc.ServerStream) error {
 	switch method, _ := grpc.MethodFromServerStream(stream); method {
 	case topologyMethod:
 		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: m.cluster.topology()})
+	case changesMethod:
+		// Nothing ever changes.
+		<-stream.Context().Done()
+		return nil
 	case transactWriteMethod:
 		request := &kvpb.TransactWriteRequest{}
 		return m.transact(stream, request, &kvpb.PipelineRequest_Operation{Op: &kvpb.PipelineRequest_Operation_TransactWrite{TransactWrite: request}})

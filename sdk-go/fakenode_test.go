@@ -29,6 +29,8 @@ type fakeNode struct {
 	scan            func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
 	query           func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error)
 	changes         func(*kvpb.ChangesRequest) (*kvpb.ChangesResponse, error)
+	// withholdsChanges gets the context of each call for changes, which then fails.
+	withholdsChanges func(context.Context)
 	// describe changes the topology, and perform replaces the answers.
 	describe func(*kvpb.Topology)
 	perform  func(*kvpb.PipelineRequest_Operation, *kvpb.PipelineResponse_Outcome)
@@ -81,6 +83,10 @@ func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 	case scanMethod:
 		return servePage(stream, f.scan)
 	case changesMethod:
+		if f.withholdsChanges != nil {
+			f.withholdsChanges(stream.Context())
+			return stream.Context().Err()
+		}
 		return servePage(stream, f.changes)
 	case queryMethod:
 		return servePage(stream, f.query)

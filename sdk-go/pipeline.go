@@ -317,6 +317,12 @@ func (p *pipeline) invoke(id uint64, a *attempt, method string, request, respons
 	p.unaryCalls.Go(func() {
 		ctx, cancel := context.WithDeadline(p.ctx, a.deadline)
 		defer cancel()
+		if method == changesMethod {
+			// The attempt may have been abandoned before it could be cancelled.
+			if a.cancelCall.Store(&cancel); a.isAbandoned() {
+				cancel()
+			}
+		}
 		err := p.channel.Invoke(ctx, method, request, response)
 		p.settleCall(a, err == nil)
 

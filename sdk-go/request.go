@@ -89,6 +89,12 @@ func isUnlimited(request proto.Message) bool {
 	return false
 }
 
+// waitOf returns how long the node may wait for a change before it answers the request.
+func waitOf(request proto.Message) time.Duration {
+	changes, _ := request.(*kvpb.ChangesRequest)
+	return changes.GetWait().AsDuration()
+}
+
 // withNextAttempt returns a copy of a write that tells the node that it may have been applied.
 func withNextAttempt(write proto.Message) proto.Message {
 	next := proto.Clone(write).(writeRequest)

@@ -339,6 +339,10 @@ func (r *round) untilNextLook() time.Duration {
 	c, now := r.call, time.Now()
 	left, waited := c.deadline.Sub(now), now.Sub(r.began)
 	delay := max(pingAfter, waited/3)
+	if waitOf(c.request) > 0 {
+		// The node may freeze late in a long wait.
+		delay = min(delay, patience/3)
+	}
 	switch newest := r.replaceable(); {
 	case c.pinnedTo != nil && !r.first.isUnsent():
 		return left

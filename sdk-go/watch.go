@@ -14,8 +14,12 @@ import (
 	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// changesWait is how long a node waits for a change. After much longer, it would look as if it hung.
-const changesWait = 200 * time.Millisecond
+const (
+	// changesWait is how long a node waits for a change. It is short, so that the first complete page comes soon.
+	changesWait = 200 * time.Millisecond
+	// idleChangesWait takes its place after a call that has waited in vain.
+	idleChangesWait = 2 * time.Second
+)
 
 // WatchOptions say which keys [Bucket.Watch] follows, and where it begins.
 type WatchOptions struct {
@@ -44,14 +48,14 @@ type WatchPage[T any] struct {
 }
 
 // Watch yields the changes of the bucket, from the moment at which the first page is read. After a key
-// changes, its state from then or later is delivered at least once. While nothing changes, a few empty
-// pages arrive each second. The bucket needs a feed: "kvctl bucket set NAME --changes 3d".
+// changes, its state from then or later is delivered at least once. While nothing changes, an empty page
+// arrives every two seconds. The bucket needs a feed: "kvctl bucket set NAME --changes 3d".
 //
-// Any node can serve a page. If the context has no deadline, [Config.Timeout] applies to each one. The
-// loop ends at its first error. Another loop over the same sequence continues it, and so does another Watch
-// with the last cursor. If a loop is left early, the next one begins with the same page again, since it may
-// be only half handled. After [ReasonCursorExpired], changes are missing: discard your copy, and begin again
-// with Existing.
+// Any node can serve a page. If the context has no deadline, [Config.Timeout] applies to each one, and
+// an idle watch adds its two seconds. The loop ends at its first error. Another loop over the same sequence
+// continues it, and so does another Watch with the last cursor. If a loop is left early, the next one begins
+// with the same page again, since it may be only half handled. After [ReasonCursorExpired], changes are
+// missing: discard your copy, and begin again with Existing.
 func (b Bucket[T]) Watch(ctx context.Context, options WatchOptions) iter.Seq2[WatchPage[T], error] {
 	first, err := newWatcher(b, options)
 	var resumeAt atomic.Pointer[watcher[T]]
@@ -84,6 +88,8 @@ type watcher[T any] struct {
 	listing *kvpb.Topology_Bucket
 	// unhandled is the page at which a loop was left. It has no entries if there is nothing to repeat.
 	unhandled WatchPage[T]
+	// idle is true if the last call has waited in vain.
+	idle bool
 }
 
 func newWatcher[T any](b Bucket[T], options WatchOptions) (w *watcher[T], err error) {
@@ -148,18 +154,31 @@ func (w *watcher[T]) changes(ctx context.Context) (WatchPage[T], error) {
 		Cursor: w.position.feed,
 	}
 	if len(w.position.feed) > 0 {
-		timeLeft := max(0, time.Until(w.bucket.client.deadline(ctx)))
-		request.Wait = durationpb.New(min(changesWait, timeLeft/4))
+		request.Wait = durationpb.New(w.wait(ctx))
 	}
 	response, err := fetchWatched[*kvpb.ChangesResponse](ctx, w, request)
 	if err != nil {
 		return WatchPage[T]{}, err
 	}
 	w.position.feed = response.GetCursor()
+	w.idle = request.GetWait() != nil && response.GetCaughtUp() && len(response.GetEntries()) == 0
 	page := w.page(response.GetEntries())
 	page.Complete = response.GetComplete() && !w.position.scanning
 	page.MissingNodes = response.GetMissingNodes()
 	return page, nil
+}
+
+// wait returns how long the node may wait for a change. A context's deadline cannot be extended, so most of
+// its time is left for other attempts.
+func (w *watcher[T]) wait(ctx context.Context) time.Duration {
+	limit := max(0, time.Until(w.bucket.client.deadline(ctx))) / 4
+	if !w.idle {
+		return min(changesWait, limit)
+	}
+	if _, fixed := ctx.Deadline(); fixed {
+		return min(idleChangesWait, limit)
+	}
+	return idleChangesWait
 }
 
 // watchedResponse is a ScanResponse or a ChangesResponse.
@@ -173,6 +192,9 @@ type watchedResponse interface {
 func fetchWatched[R watchedResponse, T any](ctx context.Context, w *watcher[T], request proto.Message) (R, error) {
 	client, name := w.bucket.client, w.bucket.name
 	fetch := call{client: client, bucket: name, request: request, terms: retryTerms{persistent: true}}
+	if _, fixed := ctx.Deadline(); w.idle && !fixed {
+		fetch.extraTime = waitOf(request)
+	}
 	response, err := run[R](ctx, &fetch)
 	if err == nil && w.listing == nil && len(response.GetEntries()) > 0 {
 		w.listing, err = client.learnBucket(ctx, name, fetch.node)

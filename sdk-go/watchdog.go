@@ -71,10 +71,15 @@ func (p *pipeline) untilAwaited(now time.Duration) time.Duration {
 			if a.isAbandoned() {
 				continue
 			}
-			if a.waitsFrom <= now {
+			from := a.waitsFrom
+			if wait := waitOf(a.request); wait > 0 {
+				// Each message restarts the patience while the node may wait, so it gets one ping in that time.
+				from += min(wait, max(0, p.lastMessage.Sub(a.sentTime())))
+			}
+			if from <= now {
 				return 0
 			}
-			delay = min(delay, a.waitsFrom-now)
+			delay = min(delay, from-now)
 		}
 	}
 	return delay

@@ -62,3 +62,47 @@ class SeparatorTest(VirtualTestCase):
         await asyncio.sleep(0.0002)
         self.assertEqual(await self.partition_key(self.default.watch()), "a")
         self.assertEqual(await others, [None, None])
+
+
+class IdleTest(VirtualTestCase):
+    def serve(self, *keys: bytes, caught_up: bool = True) -> None:
+        for node in self.nodes:
+            node.page = pb.ChangesResponse(entries=[{"key": key} for key in keys], cursor=b"next", caught_up=caught_up).SerializeToString()
+
+    async def idle_watch(self) -> quorate.AsyncWatch[str]:
+        await self.connected()
+        self.serve()
+        watch = self.default.watch(timeout=1)
+        for _ in range(2):
+            await anext(watch)
+        self.forget()
+        return watch
+
+    async def test_only_a_call_that_has_waited_in_vain_makes_the_next_wait_longer(self) -> None:
+        watch = await self.idle_watch()
+        self.assertAlmostEqual(await self.seconds_of(anext(watch)), 2, delta=0.01)
+        self.serve(b"changed")
+        await anext(watch)
+        self.serve(caught_up=False)
+        for _ in range(2):
+            await anext(watch)
+        self.assertEqual(sorted(wait for node in self.nodes for wait in node.waits), [0, 0.2, 0.2, 0.2, 2, 2])
+
+    async def test_a_long_wait_costs_one_ping_in_half_a_second(self) -> None:
+        await anext(await self.idle_watch())
+        self.assertEqual(sum(len(node.pings) for node in self.nodes), 3)
+
+    async def test_a_node_that_freezes_late_in_the_wait_is_left_within_a_second(self) -> None:
+        page = asyncio.ensure_future(anext(await self.idle_watch()))
+        await asyncio.sleep(1.1)
+        next(node for node in self.nodes if node.open_calls).freeze()
+        self.serve(b"changed")
+        self.assertLess(await self.seconds_of(page), 1)
+
+    async def test_cancelling_a_watch_ends_its_call(self) -> None:
+        page = asyncio.ensure_future(anext(await self.idle_watch()))
+        await asyncio.sleep(0.1)
+        self.assertEqual(sum(node.open_calls for node in self.nodes), 1)
+        page.cancel()
+        await asyncio.sleep(0.001)
+        self.assertEqual(sum(node.open_calls for node in self.nodes), 0)

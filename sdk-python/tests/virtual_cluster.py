@@ -68,6 +68,8 @@ class VirtualNode:
         self.reports: list[dict[str, object]] = []  # The next puts get these reports, and later ones are alone.
         self.page_refusals: list[str] = []  # The next pages fail for these reasons.
         self.page = b""  # The later ones get this encoded response.
+        self.waits: list[float] = []  # The calls for changes have allowed these. A node without entries in its page uses them up.
+        self.open_calls = 0
         self.ring_refusals: list[str] = []  # The next requests for the ring fail for these reasons.
         self.new_buckets: list[dict[str, object]] = []  # Only this node lists these.
         self.requests: list[Any] = []  # These have arrived, even if the node is frozen.
@@ -156,10 +158,19 @@ class VirtualConnection:
         if transaction:
             self._node.requests.append(transaction)
             self._node.unary_transactions += 1
+        work_seconds = self._node.work_seconds if transaction else 0
+        if method.endswith("/Changes"):
+            wait = pb.ChangesRequest.FromString(request).wait
+            self._node.waits.append(wait.seconds + wait.nanos / 1e9)
+            work_seconds = 0 if pb.ChangesResponse.FromString(self._node.page).entries else self._node.waits[-1]
         if not self._is_lost():
-            self._at_node(self._node.hop_seconds + (self._node.work_seconds if transaction else 0), answered.set)
+            self._at_node(self._node.hop_seconds + work_seconds, answered.set)
         self._stream.ended.add_done_callback(lambda _: answered.set())
-        await asyncio.wait_for(answered.wait(), timeout_seconds)
+        self._node.open_calls += 1
+        try:
+            await asyncio.wait_for(answered.wait(), timeout_seconds)
+        finally:
+            self._node.open_calls -= 1
         if not self.accepts_calls:
             raise RpcError("closed")
         if transaction:

@@ -360,8 +360,8 @@ export class Bucket<T, K extends Key = string> {
 
   /**
    * Yields the changes of the keys with the prefix, from the moment at which the first page is read. After a key changes,
-   * its state from then or later is delivered at least once. While nothing changes, a few empty pages arrive each second.
-   * The bucket needs a feed: `kvctl bucket set NAME --changes 3d`.
+   * its state from then or later is delivered at least once. While nothing changes, an empty page arrives every two
+   * seconds. The bucket needs a feed: `kvctl bucket set NAME --changes 3d`.
    *
    * After an error, another loop over the same watch continues. If a loop is left by an error or by `break`, the next one
    * begins with the same page again, since it may be only half handled. After CURSOR_EXPIRED, changes are missing:

@@ -68,6 +68,11 @@ export function isUnlimited(request: Request): boolean {
   return request.kind !== 'get' && !isWrite(request) && !isTransaction(request);
 }
 
+/** Returns how long the node may wait for a change before it answers the request. */
+export function waitMillis({ kind, message }: Request): number {
+  return kind === 'changes' && message.wait ? toMillis(message.wait) : 0;
+}
+
 export function isTransaction(request: Request): request is TransactionRequest {
   return request.kind === 'transact_write' || request.kind === 'transact_get';
 }

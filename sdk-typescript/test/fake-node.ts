@@ -8,7 +8,7 @@ import { loadSync } from '@grpc/proto-loader';
 import { ErrorInfo, RetryInfo } from '../src/generated/google/rpc/error_details.js';
 import { Status } from '../src/generated/google/rpc/status.js';
 import { Client, json, latest, type Settings } from '../src/index.js';
-import { serialize, toDuration } from '../src/protocol.js';
+import { serialize, toDuration, toMillis } from '../src/protocol.js';
 
 const stubs = loadSync(['quorate/kv/v1/kv_service.proto', 'quorate/kv/v1/topology_service.proto'], {
   includeDirs: ['../proto/src/main/proto'],
@@ -88,6 +88,11 @@ export class FakeNode extends EventEmitter {
   reports: object[] = [];
   scans = 0;
   withholdsPages = false;
+  cancelledPages = 0;
+  /** The next pages of changes have these fields, and later ones are empty. */
+  changes: object[] = [];
+  /** The calls for changes have allowed these waits. */
+  readonly waits: number[] = [];
   refusesTopology = false;
   /** Runs when a topology is on its way to the client. */
   afterTopology = () => {};
@@ -164,8 +169,12 @@ export class FakeNode extends EventEmitter {
         this.unaryTransactions++;
         answer(null, keysAsValues(request));
       },
-      changes: (_: unknown, answer: grpc.sendUnaryData<object>) =>
-        answer(null, { cursor: Buffer.from('feed'), complete: true }),
+      changes: (call: grpc.ServerUnaryCall<{ wait?: Partial<Time> }, object>, answer: grpc.sendUnaryData<object>) => {
+        const { seconds = 0, nanos = 0 } = call.request.wait ?? {};
+        this.waits.push(toMillis({ seconds, nanos }));
+        if (this.withholdsPages) call.on('cancelled', () => this.cancelledPages++);
+        else answer(null, { cursor: Buffer.from('feed'), complete: true, caughtUp: true, ...this.changes.shift() });
+      },
       scan: (_: unknown, answer: grpc.sendUnaryData<object>) => {
         this.scans++;
         if (!this.withholdsPages) answer(null, { entries: this.keys.map((key) => ({ key })) });

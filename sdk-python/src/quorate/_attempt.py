@@ -2,6 +2,7 @@
 
 import asyncio
 import math
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal
 
@@ -49,6 +50,8 @@ class Attempt:
     cautious: bool = False  #: The call might not be able to leave a faulty node, so this is sent only to one that has just answered.
     held: bool = False  #: It has had to wait for that.
     call_age: CallAge | None = None  #: This is set if an earlier attempt of its write may have been applied.
+    wait_seconds: float = 0.0  #: Its node may wait so long for a change.
+    cancel_call: Callable[[], None] | None = None  #: This is set while the unary call of such an attempt is open.
 
     @property
     def may_have_written(self) -> bool:
@@ -59,6 +62,8 @@ class Attempt:
         if self.result is None:
             self.result = self.windows.judge(self.until, result) if self.windows and self.until else result
             self.wake()
+            if self.cancel_call:
+                self.cancel_call()
 
     def wake(self) -> None:
         if self.waiter and not self.waiter.done():

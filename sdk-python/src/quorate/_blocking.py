@@ -327,8 +327,8 @@ class Bucket[T]:
     ) -> Watch[T]:
         """Follows the changes of the keys that begin with `prefix`, from the moment at which the first page is read.
 
-        After a key changes, its state from then or later is delivered at least once. While nothing changes, a few empty pages arrive
-        each second. The bucket needs a feed: "kvctl bucket set NAME --changes 3d".
+        After a key changes, its state from then or later is delivered at least once. While nothing changes, an empty page arrives
+        every two seconds. The bucket needs a feed: "kvctl bucket set NAME --changes 3d".
 
         With `existing`, a new watch delivers the present keys first. `cursor` continues after a page of a watch with the same bucket,
         prefix and part. `part=(0, 4)` takes the first of four shares of the keys. `timeout` applies to each page. After the error

@@ -121,6 +121,8 @@ class Call[Response: Message]:
             attempt.bypasses_limit = self.target.urgent or self.operation in UNLIMITED_OPERATIONS
             if self.operation in TRANSACTIONS:
                 attempt.keys = _key_count(self._request)
+            elif self.operation == "changes":
+                attempt.wait_seconds = _wait_seconds(self._request)
             attempt.windows = windows
             attempt.call_age = self._age
             attempt.cautious = unrepeatable
@@ -464,6 +466,10 @@ def _key_count(request: Message) -> int:
     if isinstance(request, pb.TransactWriteRequest):
         return len(request.actions)
     return len(request.items) if isinstance(request, pb.TransactGetRequest) else 1
+
+
+def _wait_seconds(request: Message) -> float:
+    return request.wait.seconds + request.wait.nanos / 1e9 if isinstance(request, pb.ChangesRequest) else 0
 
 
 def _no_answer(node: Node) -> QuorateError:

@@ -5,6 +5,7 @@ import itertools
 import ssl
 import time
 from collections import deque
+from collections.abc import Awaitable
 from typing import Protocol
 
 from google.protobuf.message import DecodeError, Message
@@ -346,7 +347,8 @@ class Pipeline:
         method, response_type = _UNARY_METHODS[attempt.operation]
         succeeded = False
         try:
-            response = await self._connection.unary(method, self._metadata, attempt.request, attempt.deadline - time.monotonic())
+            call = self._connection.unary(method, self._metadata, attempt.request, attempt.deadline - time.monotonic())
+            response = await (_unless_ended(attempt, call) if attempt.wait_seconds else call)
             attempt.end(response_type.FromString(response))
             succeeded = True
             self._heard()
@@ -385,6 +387,16 @@ class Pipeline:
         for attempt in self._unanswered.values():
             attempt.end(QuorateError(reason, f"the connection ended before the answer: {end.args[1]}"))
         self._unanswered.clear()
+
+
+async def _unless_ended(attempt: Attempt, call: Awaitable[bytes]) -> bytes:
+    """Cancels the call and raises TimeoutError when the attempt ends, so that its node waits no longer."""
+    async with asyncio.timeout(None if attempt.result is None else 0) as scope:
+        attempt.cancel_call = lambda: scope.reschedule(0)
+        try:
+            return await call
+        finally:
+            attempt.cancel_call = None
 
 
 def _start_time(millis: int) -> bytes:

@@ -35,6 +35,10 @@ class Pulse:
         self._ponged_at = -math.inf
 
     @property
+    def heard_at(self) -> float:
+        return self._heard_at
+
+    @property
     def lagging(self) -> bool:
         return self.lag_millis > LAG_FLOOR_MILLIS
 

@@ -22,7 +22,9 @@ def is_overdue(attempt: Attempt, now: float) -> bool:
 def _waits_from(attempt: Attempt) -> float:
     """When the attempt begins to count as a waiting call. If a page did so at once, a watch of a quiet bucket would ping for ever."""
     if attempt.operation in ("scan", "changes") and attempt.boot is not None:
-        return attempt.since + min(PATIENCE_SECONDS, (attempt.deadline - attempt.since) / 2)
+        # Each message restarts the patience while the node may wait for a change, so it gets one ping in that time.
+        since = min(max(attempt.since, attempt.pulse.heard_at), attempt.since + attempt.wait_seconds)
+        return since + min(PATIENCE_SECONDS, (attempt.deadline - attempt.since) / 2)
     return attempt.since
 
 

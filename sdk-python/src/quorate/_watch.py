@@ -19,7 +19,8 @@ from ._sessions import Sessions
 from ._types import checked_placement
 from ._watch_position import WatchPosition, format_cursor
 
-WAIT_SECONDS = 0.2  # A node that waited much longer for a change would look as if it hung.
+WAIT_SECONDS = 0.2  # A node waits so long for a change. That is short, so that the first complete page comes soon.
+IDLE_WAIT_SECONDS = 2  # This applies after a call that has waited in vain, and is added to the timeout.
 _HASH_BYTES = 16
 
 
@@ -61,6 +62,7 @@ class Feed[T]:
     first_hash: bytes
     last_hash: bytes
     separator: bytes | None = None  #: This is None until the first entry has come, and a node has confirmed the ring.
+    idle: bool = False  #: The last call has waited in vain.
 
     async def read(self, at: WatchPosition) -> tuple[WatchPage[T], WatchPosition]:
         # The feed's cursor is taken before the scan, so that it covers the changes during the scan.
@@ -87,10 +89,14 @@ class Feed[T]:
         request = pb.ChangesRequest(
             bucket=target.bucket, prefix=target.key, first_hash=self.first_hash, last_hash=self.last_hash, cursor=at.feed
         )
-        if at.feed:
+        if self.idle:
+            request.wait.seconds = IDLE_WAIT_SECONDS
+            target.deadline += IDLE_WAIT_SECONDS
+        elif at.feed:
             request.wait.nanos = int(1e9 * min(WAIT_SECONDS, max(0, target.deadline - time.monotonic()) / 4))
         call: Call[pb.ChangesResponse] = Call("changes", request, target, PERSISTENT)
         page = await self.sessions.current().run(call)
+        self.idle = bool(at.feed) and page.caught_up and not page.entries
         after = at._replace(feed=page.cursor)
         complete = page.complete and at.scan_token is None
         return WatchPage(await self._entries(page, call.answered_by), format_cursor(after), complete, tuple(page.missing_nodes)), after
@@ -172,7 +178,7 @@ class AsyncWatch[T](AsyncIterator[WatchPage[T]]):
 
     def blocking(self) -> Watch[T]:
         """Returns a watch from the same position, for code that cannot await."""
-        return Watch(self._feed, copy.copy(self._progress))
+        return Watch(copy.copy(self._feed), copy.copy(self._progress))
 
 
 @dataclass

@@ -12,8 +12,10 @@ import type { WatchPage } from '../watch.js';
 import { listed } from './listing.js';
 import { formatCursor, parseCursor, type WatchPosition } from './watch-position.js';
 
-/** A node that waited much longer for a change would look as if it hung. */
+/** A node waits so long for a change. That is short, so that the first complete page comes soon. */
 const WAIT_MILLIS = 200;
+/** This applies after a call that has waited in vain, and is added to the timeout. */
+const IDLE_WAIT_MILLIS = 2000;
 
 type PageRequest<K = 'scan' | 'changes'> = Extract<Request, { kind: K }>;
 
@@ -35,12 +37,21 @@ export function watch<T>(
   options: WatchOptions,
 ): AsyncGenerator<WatchPage<T>, never> {
   const feed = new Feed(session, scope, codec, options);
-  const single = feed.pages({ inLoop: false });
-  const close = single.return.bind(single);
-  return Object.assign(single, {
-    [Symbol.asyncIterator]: () => feed.pages({ inLoop: true }),
+  const closing = new AbortController();
+  const loop = () => {
+    const leaving = new AbortController();
+    return abortedByReturn(leaving, feed.pages([closing.signal, leaving.signal], { inLoop: true }));
+  };
+  const single = abortedByReturn(closing, feed.pages([closing.signal], { inLoop: false }));
+  return Object.assign(single, { [Symbol.asyncIterator]: loop });
+}
+
+/** The generator's own `return` would wait for the page that is being read. */
+function abortedByReturn<P>(controller: AbortController, pages: AsyncGenerator<P, never>): AsyncGenerator<P, never> {
+  const close = pages.return.bind(pages);
+  return Object.assign(pages, {
     return(value: never) {
-      feed.closed = true;
+      controller.abort();
       return close(value);
     },
   });
@@ -48,12 +59,13 @@ export function watch<T>(
 
 /** How far a watch has come. A loop shows that it has handled a page by asking for the next one. */
 class Feed<T> {
-  closed = false;
   private readonly filters: Filters;
   private at: WatchPosition | undefined;
   /** This is undefined until a page has had entries. */
   private bucket: HashedBucket | undefined;
   private unhandled: WatchPage<T> | undefined;
+  /** Whether the last call has waited in vain. */
+  private idle = false;
 
   constructor(
     private readonly session: Session,
@@ -64,9 +76,19 @@ class Feed<T> {
     this.filters = { bucket: scope.bucket, prefix: scope.keyBytes, ...hashRange(options.part) };
   }
 
-  async *pages({ inLoop }: { inLoop: boolean }): AsyncGenerator<WatchPage<T>, never> {
-    while (!this.closed) {
-      const page = this.unhandled ?? (await this.read());
+  /** The pages end without an error when one of the signals aborts. */
+  async *pages(ends: AbortSignal[], { inLoop }: { inLoop: boolean }): AsyncGenerator<WatchPage<T>, never> {
+    const ended = () => ends.some(({ aborted }) => aborted);
+    const own = this.scope.options.signal;
+    const signal = AbortSignal.any(own ? [...ends, own] : ends);
+    while (!ended()) {
+      let page: WatchPage<T>;
+      try {
+        page = this.unhandled ?? (await this.read(signal));
+      } catch (error) {
+        if (ended()) break;
+        throw error;
+      }
       // A repeated page is never complete, because the watch may have fallen behind since.
       const repeatable = inLoop && page.entries.length > 0;
       this.unhandled = repeatable ? { ...page, entries: [...page.entries], complete: false } : undefined;
@@ -77,21 +99,23 @@ class Feed<T> {
   }
 
   /** Reads the existing keys if they are due, and else the changes. A failure leaves the position as it is. */
-  private async read(): Promise<WatchPage<T>> {
+  private async read(signal: AbortSignal): Promise<WatchPage<T>> {
     const { session, filters } = this;
     const { existing, cursor, timeout } = this.options;
     const at =
       this.at ??
       (cursor === undefined ? { feed: EMPTY, scanToken: existing ? EMPTY : undefined } : parseCursor(cursor));
-    const scope = { ...this.scope, deadline: session.deadlineAfter(timeout) };
+    const deadline = session.deadlineAfter(timeout) + (this.idle ? IDLE_WAIT_MILLIS : 0);
+    const scope = { ...this.scope, deadline, options: { ...this.scope.options, signal } };
     // The feed's cursor is taken before the scan, so that it covers the changes during the scan.
     if (at.scanToken && at.feed.length > 0) {
       const { entries, nextPageToken } = await this.fetch(scope, existingRequest(filters, at.scanToken));
       this.at = { ...at, scanToken: nextPageToken.length > 0 ? nextPageToken : undefined };
       return { entries: this.decode(entries), cursor: formatCursor(this.at), complete: false, missingNodes: [] };
     }
-    const request = changesRequest(scope, filters, at.feed);
-    const { entries, cursor: feed, complete, missingNodes } = await this.fetch(scope, request);
+    const request = changesRequest(filters, at.feed, this.idle ? IDLE_WAIT_MILLIS : shortWaitMillis(scope));
+    const { entries, cursor: feed, complete, missingNodes, caughtUp } = await this.fetch(scope, request);
+    this.idle = at.feed.length > 0 && caughtUp && entries.length === 0;
     this.at = { ...at, feed };
     return {
       entries: this.decode(entries),
@@ -133,9 +157,12 @@ function existingRequest(filters: Filters, pageToken: Uint8Array): PageRequest<'
   return { kind: 'scan', message };
 }
 
-function changesRequest(scope: Scope, filters: Filters, cursor: Uint8Array): PageRequest<'changes'> {
-  const millisLeft = Math.max(0, scope.deadline - performance.now());
-  const wait = cursor.length > 0 ? toDuration(Math.min(WAIT_MILLIS, millisLeft / 4)) : undefined;
+function shortWaitMillis({ deadline }: Scope): number {
+  return Math.min(WAIT_MILLIS, Math.max(0, deadline - performance.now()) / 4);
+}
+
+function changesRequest(filters: Filters, cursor: Uint8Array, waitMillis: number): PageRequest<'changes'> {
+  const wait = cursor.length > 0 ? toDuration(waitMillis) : undefined;
   return { kind: 'changes', message: { ...filters, cursor, wait, withLocks: false } };
 }
 

@@ -54,6 +54,8 @@ export interface Attempt extends Queued<Attempt> {
   nextReviewAt: number;
   /** Whether it was sent on a connection that the client has since left, because of the node behind it. */
   stranded: boolean;
+  /** This is set while the attempt has a unary call that waits for a change. */
+  cancelCall?: (() => void) | undefined;
   /** Delivers the result. Only the first one counts. */
   end(result: Response | QuorateError): void;
   /** Is called now and then while the attempt is in trouble, so that its call can try another node. */

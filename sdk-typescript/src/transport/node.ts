@@ -3,6 +3,7 @@ import { QuorateError } from '../errors.js';
 import type { PipelineResponse_Greeting } from '../generated/quorate/kv/v1/kv_service.js';
 import type { Moment } from '../moment.js';
 import { FULL_SHARE, TOLERATED_LAG_MILLIS } from '../order.js';
+import { waitMillis } from '../protocol.js';
 import { PATIENCE_MILLIS } from '../retry.js';
 import { warnOnce } from '../warnings.js';
 import { transferMillis } from '../windows.js';
@@ -73,6 +74,8 @@ export class Node implements PipelineOwner, Ticking {
   private readonly waiting = new Set<Attempt>();
   /** Pages that were sent and do not count as waiting yet, each with the timer that ends this. */
   private readonly recentPages = new Map<Attempt, NodeJS.Timeout>();
+  /** Waiting pages whose node may still wait for a change. Its next message makes them recent again. */
+  private readonly probingPages = new Set<Attempt>();
   /** The sum of this node's ticks. */
   private tickedMillis = 0;
   private nextUnsentReviewAt = 0;
@@ -180,6 +183,8 @@ export class Node implements PipelineOwner, Ticking {
   /** Notes that no call waits for the attempt any more. */
   release(attempt: Attempt): void {
     if (attempt.queue) return attempt.queue.remove(attempt);
+    attempt.cancelCall?.();
+    if (this.probingPages.size > 0) this.probingPages.delete(attempt);
     if (this.waiting.delete(attempt)) return;
     clearTimeout(this.recentPages.get(attempt));
     this.recentPages.delete(attempt);
@@ -230,6 +235,7 @@ export class Node implements PipelineOwner, Ticking {
     if (pipeline === this.successor) this.promoteSuccessor();
     if (pipeline === this.active) {
       this.down = false;
+      if (this.probingPages.size > 0 && !pipeline.lag.pinging) this.deferProbingPages(pipeline);
       if (this.held.length > 0 && this.demandProof(PROOF_LIFETIME_MILLIS)) this.requeue(this.takeUnsent());
       if (pipeline.lag.timing) this.host.ticker.add(this);
     }
@@ -340,10 +346,21 @@ export class Node implements PipelineOwner, Ticking {
       this.recentPages.delete(page);
       this.beginWait(page);
       this.waiting.add(page);
+      if (performance.now() < page.sentAt + waitMillis(page.request)) this.probingPages.add(page);
       this.host.ticker.add(this);
     };
     const millis = Math.min(PATIENCE_MILLIS, Math.max(0, page.deadline - performance.now()) / 2);
     this.recentPages.set(page, setTimeout(resume, millis).unref());
+  }
+
+  /** So a node that waits for a change gets one ping in each patience. */
+  private deferProbingPages({ lag }: Pipeline): void {
+    for (const page of this.probingPages) {
+      if (page.lag !== lag) continue;
+      this.probingPages.delete(page);
+      this.waiting.delete(page);
+      this.deferWait(page);
+    }
   }
 
   /** Lag alone is no reason to repeat an attempt, since the repetition would cross the same slow line. */

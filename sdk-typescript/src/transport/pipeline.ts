@@ -332,6 +332,7 @@ export class Pipeline {
       { deadline },
       (error, response) => {
         this.unaryCalls.delete(call);
+        attempt.cancelCall = undefined;
         if (attempt.limitNumber) {
           this.limit.advance(performance.now(), this.lag.roundTripMillis);
           this.limit.answered(attempt.limitNumber, attempt.keys, attempt.bytes, !error);
@@ -344,6 +345,8 @@ export class Pipeline {
       },
     );
     this.unaryCalls.add(call);
+    // The delay has the same reason as in close().
+    if (method === CHANGES) attempt.cancelCall = () => setImmediate(() => call.cancel());
   }
 }
 

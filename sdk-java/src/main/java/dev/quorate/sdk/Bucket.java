@@ -742,7 +742,7 @@ public final class Bucket<T> {
         return new Watch<>(engine, shape.bucket(), requireNonNull(options, "options"), reader);
     }
 
-    /** One page of a {@link Watch}. Ask for the next with {@code options.withCursor(page.cursor())}; so a future that you abandon loses no change. */
+    /** One page of a {@link Watch}. Ask for the next with {@code options.withCursor(page.cursor())}; so a future that you abandon loses no change. It waits 200 ms for one. */
     public CompletableFuture<WatchPage<T>> watchAsync(WatchOptions options) {
         return watch(options).read(false);
     }

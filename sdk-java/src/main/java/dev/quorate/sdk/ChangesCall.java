@@ -4,6 +4,7 @@ import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.sdk.transport.Exchange.RequestKind;
 import dev.quorate.sdk.transport.NodeConnection;
+import java.util.concurrent.TimeUnit;
 
 /** One page of the change feed. */
 final class ChangesCall extends PageCall<ChangesResponse> {
@@ -13,6 +14,8 @@ final class ChangesCall extends PageCall<ChangesResponse> {
     ChangesCall(Engine engine, ChangesRequest request, boolean first, long startNanos, long deadlineNanos) {
         super(engine, request.getBucket(), request, startNanos, deadlineNanos);
         this.first = first;
+        attempts.allowWait(TimeUnit.SECONDS.toNanos(request.getWait().getSeconds())
+                + request.getWait().getNanos());
     }
 
     @Override

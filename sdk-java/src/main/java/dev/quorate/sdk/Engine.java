@@ -378,6 +378,19 @@ final class Engine implements Cluster.Listener {
         }
     }
 
+    /** Ends the attempts of a read whose result nobody takes any more. Any thread may call it. */
+    void cancel(Call<?> read) {
+        try {
+            loop.execute(() -> {
+                if (read.stage == Call.Stage.ATTEMPTS && end(read)) {
+                    read.result.cancel(false);
+                }
+            });
+        } catch (RejectedExecutionException closedLoop) {
+            // Closing the client has ended the call.
+        }
+    }
+
     private boolean end(Call<?> call) {
         if (call.stage == Call.Stage.DONE) {
             return false;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of a bucket, as an endless series of pages. After a key changes, its state from then or later is delivered at least once. The watch
- * begins when its first page is read. While nothing changes, a few empty pages arrive each second.
+ * begins when its first page is read. While nothing changes, an empty page arrives every two seconds.
  *
  * <p>A watch is for one thread, and all its iterators share one position. Any node can serve a page. If none does within the timeout, the read throws
  * a {@link QuorateException} and the position stays, so you can read again. After {@code CURSOR_EXPIRED}, changes are missing: discard your copy, and
@@ -27,8 +27,11 @@ import org.jspecify.annotations.Nullable;
  * same page again. A page from {@link #next()} is never repeated.
  */
 public final class Watch<T> implements Iterable<WatchPage<T>> {
-    /** A node that waited much longer for a change would look as if it hung. */
+    /** A node waits so long for a change. That is short, so that the first complete page comes soon. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Applies after a call that has waited in vain, and is added to the timeout. */
+    private static final Duration IDLE_WAIT = Duration.ofSeconds(2);
 
     private final Engine engine;
     private final Waiting waiting;
@@ -36,6 +39,9 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
     private final @Nullable Duration timeout;
     private final Function<ScanResponse.Entry, Versioned<T>> reader;
     private FeedPosition position;
+
+    /** Whether the last call has waited in vain. The client's thread sets it before it completes the page. */
+    private volatile boolean idle;
 
     /** A loop has got this page, and has not come back. */
     private @Nullable WatchPage<T> unhandled;
@@ -58,9 +64,15 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
             // It is not complete, because the watch may have fallen behind since.
             return new WatchPage<>(left.entries(), left.cursor(), false, left.missingNodes());
         }
-        WatchPage<T> page = waiting.await(read(true), timeout, false);
-        position = FeedPosition.parse(page.cursor());
-        return page;
+        long giveUpAtNanos = waiting.giveUpAtNanos(timeout) + IDLE_WAIT.toNanos();
+        CompletableFuture<WatchPage<T>> reading = read(true);
+        try {
+            WatchPage<T> page = waiting.await(reading, giveUpAtNanos, false);
+            position = FeedPosition.parse(page.cursor());
+            return page;
+        } finally {
+            reading.cancel(false); // after an interruption, it is still open
+        }
     }
 
     /** Continues at the position of this watch, and never ends. */
@@ -114,17 +126,29 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
                     List.of()));
         }
         ChangesRequest.Builder next = filters.toBuilder().setCursor(from.feed());
-        if (!from.feed().isEmpty()) {
+        if (idle) {
+            next.getWaitBuilder().setSeconds(IDLE_WAIT.toSeconds());
+            deadlineNanos += IDLE_WAIT.toNanos();
+        } else if (!from.feed().isEmpty()) {
             next.getWaitBuilder().setNanos((int) Math.min(WAIT_NANOS, (deadlineNanos - nowNanos) / 4));
         }
         ChangesRequest request = next.build();
         ChangesCall call = new ChangesCall(engine, request, refresh, nowNanos, deadlineNanos);
         engine.submit(call, request.getSerializedSize(), mayBlock);
-        return call.result.thenApply(page -> new WatchPage<>(
-                entries(page.getEntriesList()),
-                from.afterChanges(page.getCursor()).text(),
-                page.getComplete() && !from.awaitsExistingKeys(),
-                page.getMissingNodesList()));
+        CompletableFuture<WatchPage<T>> reading = call.result.thenApply(page -> {
+            idle = request.hasWait() && page.getCaughtUp() && page.getEntriesCount() == 0;
+            return new WatchPage<>(
+                    entries(page.getEntriesList()),
+                    from.afterChanges(page.getCursor()).text(),
+                    page.getComplete() && !from.awaitsExistingKeys(),
+                    page.getMissingNodesList());
+        });
+        var unused = reading.whenComplete((page, failure) -> {
+            if (!call.result.isDone()) {
+                engine.cancel(call);
+            }
+        });
+        return reading;
     }
 
     private List<WatchEntry<T>> entries(List<ScanResponse.Entry> sent) {

@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl watch --bucket carts --cursor-file carts.cursor -- ./update-index"
         })
 public final class WatchCommand extends KeyCommand {
-    private static final Duration WAIT = Duration.ofSeconds(1);
+    private static final Duration WAIT = Duration.ofSeconds(2);
     private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
     private static final int HASH_BITS = 128;
 

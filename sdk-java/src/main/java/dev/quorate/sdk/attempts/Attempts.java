@@ -99,6 +99,12 @@ public final class Attempts<N extends Target> {
     /** When the pause ends, or the attempt is overdue. */
     private long dueNanos;
 
+    /** A node may wait so long for a change before it answers. */
+    private long waitNanos;
+
+    /** When an attempt has left, or the call has last checked that its node is alive. */
+    private long checkedAtNanos;
+
     private int answers;
     private int gatewayReconnects;
     private boolean persistent;
@@ -116,6 +122,11 @@ public final class Attempts<N extends Target> {
     /** The call is one step of a longer work, and is tried until its deadline, not only a few times. */
     public void persist() {
         persistent = true;
+    }
+
+    /** The request lets its node wait so long for a change. An attempt is overdue that much later, and pings reveal a frozen node meanwhile. */
+    public void allowWait(long nanos) {
+        waitNanos = nanos;
     }
 
     /** Pauses as long between attempts as an earlier call for the same purpose has come to. */
@@ -239,7 +250,8 @@ public final class Attempts<N extends Target> {
     public void sent(Attempt<N> attempt, long nowNanos) {
         attempt.sent = true;
         attempt.sentAtNanos = nowNanos;
-        dueNanos = nowNanos + patienceNanos();
+        checkedAtNanos = nowNanos;
+        dueNanos = nowNanos + patienceNanos() + waitNanos;
     }
 
     /** For a write of a latest value or a set that is leaving; see {@link AttemptWindows#next}. */
@@ -275,7 +287,7 @@ public final class Attempts<N extends Target> {
         driver.dispatch();
     }
 
-    /** A node works on a page for 200 ms or more, and may wait for a first change. */
+    /** A node works on a page for 200 ms or more. */
     private long patienceNanos() {
         return driver.kind() == CallKind.LONG_READ ? 2 * limits.attemptNanos : limits.attemptNanos;
     }
@@ -592,7 +604,7 @@ public final class Attempts<N extends Target> {
             return; // its node has fallen quiet while it waited in the client
         }
         heard(nowNanos);
-        boolean due = nowNanos - dueNanos >= 0;
+        boolean due = nowNanos - dueNanos >= 0 || waitsAtSilentNode(nowNanos);
         switch (state) {
             case DELAY -> {
                 if (due) {
@@ -609,9 +621,22 @@ public final class Attempts<N extends Target> {
         checkInvariants();
     }
 
+    private boolean waitsAtSilentNode(long nowNanos) {
+        return waitNanos > 0 && main != null && main.isUnanswered() && stalls.isSilent(main, nowNanos);
+    }
+
+    /** A node that may wait for a change gets one ping in each timeout of an attempt. */
+    private boolean checksNode(Attempt<N> attempt, long nowNanos) {
+        boolean checks = waitNanos > 0 && attempt.sent && nowNanos - checkedAtNanos >= limits.attemptNanos;
+        if (checks) {
+            checkedAtNanos = nowNanos;
+        }
+        return checks;
+    }
+
     private void lookAt(Attempt<N> attempt, boolean due, long nowNanos) {
         // Otherwise the watch of a quiet bucket would ping for ever.
-        if (due || driver.kind() != CallKind.LONG_READ) {
+        if (due || driver.kind() != CallKind.LONG_READ || checksNode(attempt, nowNanos)) {
             waitsIfOpen(hedge.open(), nowNanos);
             waitsIfOpen(attempt, nowNanos);
         }
@@ -712,6 +737,7 @@ public final class Attempts<N extends Target> {
     private @Nullable N secondOpinion(Attempt<N> attempt, long nowNanos) {
         long overdueNanos = attempt.sentAtNanos
                 + patienceNanos()
+                + waitNanos
                 + attempt.extraNanos
                 + Math.max(attempt.node.roundTripNanos(), windows == null ? 0 : windows.waitNanos());
         // Any other node would forward a linearizable write to the same coordinator.
@@ -747,8 +773,9 @@ public final class Attempts<N extends Target> {
 
     /** A repetition of a write cannot be applied before the first attempt's window is over. */
     private boolean isRepeatable(Attempt<N> attempt, long nowNanos) {
-        long waitNanos = windows == null ? 0 : Math.min(windows.waitNanos(), (deadlineNanos - attempt.sentAtNanos) / 3);
-        return driver.kind().mayBeHedged() || nowNanos - attempt.sentAtNanos >= limits.attemptNanos + waitNanos;
+        long windowNanos =
+                windows == null ? 0 : Math.min(windows.waitNanos(), (deadlineNanos - attempt.sentAtNanos) / 3);
+        return driver.kind().mayBeHedged() || nowNanos - attempt.sentAtNanos >= limits.attemptNanos + windowNanos;
     }
 
     /** Once a hedge has found another version, other owners could only confirm the write, whereas its own node may still decide it. */

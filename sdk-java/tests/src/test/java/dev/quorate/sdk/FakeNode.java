@@ -7,6 +7,8 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -62,6 +64,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
 
@@ -137,6 +140,9 @@ final class FakeNode {
 
     /** What its greetings say. */
     volatile boolean streamsTransactions = true;
+
+    /** Gets each call for changes, and answers it or leaves it open. */
+    volatile BiConsumer<ChangesRequest, StreamObserver<ChangesResponse>> feed = (request, response) -> {};
 
     volatile boolean greets = true;
     volatile CompletableFuture<?> greetsAfter = CompletableFuture.completedFuture(null);
@@ -813,6 +819,11 @@ final class FakeNode {
                 response.onNext(page(request));
                 response.onCompleted();
             }
+        }
+
+        @Override
+        public void changes(ChangesRequest request, StreamObserver<ChangesResponse> response) {
+            feed.accept(request, response);
         }
 
         @Override
