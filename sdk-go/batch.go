@@ -30,7 +30,7 @@ func (b *batch) take(a *attempt) {
 	b.bytes += a.size
 }
 
-// add appends a read, a write or a transaction.
+// add appends a read, a write, a transaction or a query.
 func (b *batch) add(id uint64, request proto.Message, timeout time.Duration) {
 	if b.count == len(b.operations) {
 		b.operations = append(b.operations, &kvpb.PipelineRequest_Operation{Timeout: &durationpb.Duration{}})
@@ -53,6 +53,8 @@ func (b *batch) add(id uint64, request proto.Message, timeout time.Duration) {
 		operation.Op = &kvpb.PipelineRequest_Operation_TransactWrite{TransactWrite: request}
 	case *kvpb.TransactGetRequest:
 		operation.Op = &kvpb.PipelineRequest_Operation_TransactGet{TransactGet: request}
+	case *kvpb.QueryRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_Query{Query: request}
 	}
 	b.count++
 }

@@ -34,6 +34,8 @@ type fakeNode struct {
 	// describe changes the topology, and perform replaces the answers.
 	describe func(*kvpb.Topology)
 	perform  func(*kvpb.PipelineRequest_Operation, *kvpb.PipelineResponse_Outcome)
+	// offersQueries is what its greeting says. Only perform answers those of the stream.
+	offersQueries bool
 
 	address string
 }
@@ -112,7 +114,7 @@ func (f fakeNode) servePipeline(stream grpc.ServerStream) error {
 	if f.admits != nil && !f.admits(token) {
 		return refusal(ReasonTokenUnknown)
 	}
-	response := &kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1, Pings: true}}
+	response := &kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1, Pings: true, Queries: f.offersQueries}}
 	for {
 		if err := stream.SendMsg(response); err != nil {
 			return err

@@ -33,6 +33,9 @@ const (
 	maxStreamedTransactionBytes = 64 << 10
 )
 
+// maxStreamedQueryKeys is the longest page of a query that a node takes in the stream.
+const maxStreamedQueryKeys = 128
+
 // streamTimeouts limit the silence of a stream. Keepalive pings cannot do that behind a proxy, which
 // answers them even while the stream's node is frozen.
 type streamTimeouts struct {
@@ -63,8 +66,8 @@ type pipeline struct {
 	pulse     *pulse
 	boot      bootID
 	clusterID string
-	// takesTransactions is true if the greeting has offered them.
-	takesTransactions bool
+	// takesTransactions and takesQueries are true if the greeting has offered them.
+	takesTransactions, takesQueries bool
 
 	// Only the sending goroutine uses these fields.
 	lastID     uint64
@@ -139,6 +142,7 @@ func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Durat
 		ended:      make(chan struct{}),
 
 		takesTransactions: first.GetGreeting().GetTransactions(),
+		takesQueries:      first.GetGreeting().GetQueries(),
 	}
 	p.watchdog = time.AfterFunc(time.Hour, p.watch)
 	p.watchdog.Stop()
@@ -166,12 +170,16 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 	}
 	p.lastID++
 	endOfPatience := time.Duration(a.sentAt.Load()) + patience
-	switch a.request.(type) {
+	switch request := a.request.(type) {
 	case *kvpb.GetRequest:
 		a.becomeOverdueAsRead(roundTrip)
 	case *kvpb.QueryRequest:
 		a.becomeOverdueAsRead(roundTrip)
-		p.invoke(p.lastID, a, queryMethod, a.request, &kvpb.QueryResponse{})
+		if p.takesQueries && !request.GetCountOnly() && request.GetLimit() <= maxStreamedQueryKeys {
+			p.addOperation(p.lastID, a, request, timeout)
+		} else {
+			p.invoke(p.lastID, a, queryMethod, request, &kvpb.QueryResponse{})
+		}
 		return true
 	case *kvpb.TransactWriteRequest, *kvpb.TransactGetRequest:
 		a.becomeOverdueAsTransaction(roundTrip + time.Duration(transfer)*time.Millisecond)
@@ -397,6 +405,8 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 			a.finish(p.boot, result.TransactWrite, nil)
 		case *kvpb.PipelineResponse_Outcome_TransactGet:
 			a.finish(p.boot, result.TransactGet, nil)
+		case *kvpb.PipelineResponse_Outcome_Query:
+			a.finish(p.boot, result.Query, nil)
 		default:
 			a.finish(p.boot, nil, statusError(p.node.address, answer.GetError(), ReasonUnknown))
 		}

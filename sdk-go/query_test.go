@@ -166,3 +166,30 @@ func TestTheContextOfAKeyAloneServesNoWrite(t *testing.T) {
 	expectRefusal(t, claim.Delete(t.Context(), "a/1"), ReasonRequestInvalid)
 	expectRefusal(t, claim.Put(t.Context(), "a/1", "mine"), ReasonRequestInvalid)
 }
+
+func TestOnlyAShortPageTravelsInAStreamThatOffersIt(t *testing.T) {
+	page := &kvpb.QueryResponse{Entries: []*kvpb.ScanResponse_Entry{{Key: []byte("a/1")}}}
+	ways := make(chan string, 100)
+	node := fakeNode{
+		describe: withSeparator,
+		query: func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error) {
+			ways <- "unary"
+			return page, nil
+		},
+		perform: func(operation *kvpb.PipelineRequest_Operation, answer *kvpb.PipelineResponse_Outcome) {
+			ways <- fmt.Sprint("stream ", operation.GetQuery().GetLimit())
+			answer.Outcome = &kvpb.PipelineResponse_Outcome_Query{Query: page}
+		},
+	}
+	expectKeys(t, node.start(t, Config{}).Query(t.Context(), "a/", QueryOptions{Limit: 1}), []string{"a/1"})
+	expectRequests(t, ways, "unary")
+
+	node.offersQueries = true
+	bucket := node.start(t, Config{})
+	for _, limit := range []int{128, 129} {
+		expectKeys(t, bucket.Query(t.Context(), "a/", QueryOptions{Limit: limit}), []string{"a/1"})
+	}
+	_, err := bucket.count(t.Context(), "a/", QueryOptions{PageSize: 5})
+	noError(t, err)
+	expectRequests(t, ways, "stream 128", "unary", "unary")
+}

@@ -46,6 +46,8 @@ class FakeNode:
         self.before_ring_is_sent = lambda: None
         self.queries: list[pb.QueryRequest] = []
         self.pages: list[pb.QueryResponse | str] = []  # Queries get these pages or reasons in turn, and then an unknown method.
+        self.offers_queries = False  # Its greetings say this.
+        self.streamed_queries: list[pb.QueryRequest] = []
         self.types: dict[str, int] = {}  # The node has these buckets beside "default" and "other".
         self.before_answer: Callable[[Any], object] = lambda outcome: None
 
@@ -124,7 +126,7 @@ class FakeNode:
             context.abort(grpc.StatusCode.UNAUTHENTICATED, "unknown token")
         caller = token or b"".join(context.peer_identities() or []).decode()
         self.routing = dict(context.invocation_metadata()).get("quorate-routing")
-        yield pb.PipelineResponse(greeting={"boot": 1, "cluster_id": "fake", "epoch": 1, "pings": True})
+        yield pb.PipelineResponse(greeting={"boot": 1, "cluster_id": "fake", "epoch": 1, "pings": True, "queries": self.offers_queries})
         for batch in batches:
             if not batch.operations:
                 self.pings += 1
@@ -139,6 +141,10 @@ class FakeNode:
     def _apply(self, operation: Any) -> dict[str, object]:
         if operation.HasField("get"):
             return {"get": pb.GetResponse(siblings=self.siblings.get(operation.get.key), context=b"read")}
+        if operation.HasField("query"):
+            self.streamed_queries.append(operation.query)
+            page = self.pages.pop(0)
+            return {"error": refusal(page)} if isinstance(page, str) else {"query": page}
         if self.refusals:
             return {"error": refusal(self.refusals.pop(0))}
         if operation.HasField("increment"):

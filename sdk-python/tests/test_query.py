@@ -32,6 +32,14 @@ class QueryTest(unittest.TestCase):
         self.assertEqual([(request.after, request.limit) for request in self.node.queries], [(b"", 2), (b"a/2", 1), (b"a/5", 1)])
         self.assertEqual([(event.operation, event.key) for event in self.heard], [("query", "a/")] * 3)
 
+    def test_only_a_short_page_travels_in_a_stream_that_offers_it(self) -> None:
+        self.node.offers_queries = True
+        self.node.pages = [page(b"a/1"), page(b"a/2"), pb.QueryResponse(count=7), "INTERNAL"]
+        self.assertEqual([entry.key for limit in (128, 129) for entry in self.bucket.query("a/", limit=limit)], ["a/1", "a/2"])
+        self.assertEqual(self.bucket.partition("a").count(), 7)
+        self.assertRaisesRegex(quorate.QuorateError, "INTERNAL", next, self.bucket.query("a/", limit=1))
+        self.assertEqual([request.limit for request in self.node.streamed_queries], [128, 1])
+
     def test_a_query_goes_on_after_an_error(self) -> None:
         self.node.pages = [page(b"a/1", resume_after=b"a/1"), "INTERNAL", page(b"a/2")]
         query = self.bucket.query("a/")

@@ -52,6 +52,7 @@ export interface Operation {
   updateSet?: { add?: Buffer[]; remove?: Buffer[]; options: Write['options'] };
   transactWrite?: Commit;
   transactGet?: AtomicRead;
+  query?: { limit: number };
 }
 
 export interface Commit {
@@ -102,8 +103,11 @@ export class FakeNode extends EventEmitter {
   pages: { entries?: { key: Buffer; context?: Buffer; partial?: boolean }[]; resumeAfter?: Buffer; count?: number }[] =
     [];
   readonly queries: { after?: Buffer; limit: number; countOnly?: boolean; keysOnly?: boolean }[] = [];
-  /** Each greeting says this. */
+  /** The limits of the queries that have come in a stream. */
+  readonly streamedQueries: number[] = [];
+  /** Each greeting says these. */
   offersTransactions = true;
+  offersQueries = false;
   readonly commits: Commit[] = [];
   unaryTransactions = 0;
   /** Every transaction fails for this reason. */
@@ -230,6 +234,7 @@ export class FakeNode extends EventEmitter {
       boot: '18446744073709551615',
       pings: true,
       transactions: this.offersTransactions,
+      queries: this.offersQueries,
     };
     this.send(stream, { greeting });
     stream.on('cancelled', () => {
@@ -255,6 +260,10 @@ export class FakeNode extends EventEmitter {
 
   protected perform(operation: Operation, authorization: string): object {
     const { id, timeout } = operation;
+    if (operation.query) {
+      this.streamedQueries.push(operation.query.limit);
+      return { id, query: this.pages.shift() };
+    }
     if (operation.transactGet) return { id, transactGet: keysAsValues(operation.transactGet) };
     if (operation.transactWrite) {
       const transactWrite = this.commit(operation.transactWrite);

@@ -31,6 +31,18 @@ void test('a query reads pages when they are needed, and asks only for what its 
   );
 });
 
+void test('only a short page travels in a stream that offers it', async (context) => {
+  const { node, bucket } = await grouped(context);
+  node.offersQueries = true;
+  node.pages = [page(['a/1'], ''), page(['a/2'], ''), { count: 7 }];
+  const seen: string[] = [];
+  for (const limit of [128, 129]) for await (const { key } of bucket.query('a/', { limit })) seen.push(key);
+
+  assert.deepEqual(seen, ['a/1', 'a/2']);
+  assert.equal(await bucket.partition('a').count(), 7);
+  assert.deepEqual([node.streamedQueries, node.queries.length], [[128], 2]);
+});
+
 void test('a query with a wrong or unknown option sends nothing', async (context) => {
   const { node, bucket } = await grouped(context);
   const first = (options: object) => bucket.query('a/', options).next();

@@ -2258,6 +2258,7 @@ type PauseTransactionsRequest struct {
 	Since         [][]byte               `protobuf:"bytes,2,rep,name=since,proto3" json:"since,omitempty"`
 	PauseId       uint64                 `protobuf:"fixed64,3,opt,name=pause_id,json=pauseId,proto3" json:"pause_id,omitempty"`
 	Duration      *durationpb.Duration   `protobuf:"bytes,4,opt,name=duration,proto3" json:"duration,omitempty"`
+	UnreadNodes   []string               `protobuf:"bytes,5,rep,name=unread_nodes,json=unreadNodes,proto3" json:"unread_nodes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2316,6 +2317,13 @@ func (x *PauseTransactionsRequest) GetPauseId() uint64 {
 func (x *PauseTransactionsRequest) GetDuration() *durationpb.Duration {
 	if x != nil {
 		return x.Duration
+	}
+	return nil
+}
+
+func (x *PauseTransactionsRequest) GetUnreadNodes() []string {
+	if x != nil {
+		return x.UnreadNodes
 	}
 	return nil
 }
@@ -2679,6 +2687,7 @@ type PipelineRequest_Operation struct {
 	//	*PipelineRequest_Operation_UpdateSet
 	//	*PipelineRequest_Operation_TransactWrite
 	//	*PipelineRequest_Operation_TransactGet
+	//	*PipelineRequest_Operation_Query
 	Op            isPipelineRequest_Operation_Op `protobuf_oneof:"op"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2798,6 +2807,15 @@ func (x *PipelineRequest_Operation) GetTransactGet() *TransactGetRequest {
 	return nil
 }
 
+func (x *PipelineRequest_Operation) GetQuery() *QueryRequest {
+	if x != nil {
+		if x, ok := x.Op.(*PipelineRequest_Operation_Query); ok {
+			return x.Query
+		}
+	}
+	return nil
+}
+
 type isPipelineRequest_Operation_Op interface {
 	isPipelineRequest_Operation_Op()
 }
@@ -2830,6 +2848,10 @@ type PipelineRequest_Operation_TransactGet struct {
 	TransactGet *TransactGetRequest `protobuf:"bytes,9,opt,name=transact_get,json=transactGet,proto3,oneof"`
 }
 
+type PipelineRequest_Operation_Query struct {
+	Query *QueryRequest `protobuf:"bytes,10,opt,name=query,proto3,oneof"`
+}
+
 func (*PipelineRequest_Operation_Get) isPipelineRequest_Operation_Op() {}
 
 func (*PipelineRequest_Operation_Put) isPipelineRequest_Operation_Op() {}
@@ -2844,6 +2866,8 @@ func (*PipelineRequest_Operation_TransactWrite) isPipelineRequest_Operation_Op()
 
 func (*PipelineRequest_Operation_TransactGet) isPipelineRequest_Operation_Op() {}
 
+func (*PipelineRequest_Operation_Query) isPipelineRequest_Operation_Op() {}
+
 type PipelineResponse_Greeting struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Node          string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
@@ -2854,6 +2878,7 @@ type PipelineResponse_Greeting struct {
 	Loop          uint32                 `protobuf:"varint,6,opt,name=loop,proto3" json:"loop,omitempty"`
 	Pings         bool                   `protobuf:"varint,7,opt,name=pings,proto3" json:"pings,omitempty"`
 	Transactions  bool                   `protobuf:"varint,8,opt,name=transactions,proto3" json:"transactions,omitempty"`
+	Queries       bool                   `protobuf:"varint,9,opt,name=queries,proto3" json:"queries,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2944,6 +2969,13 @@ func (x *PipelineResponse_Greeting) GetTransactions() bool {
 	return false
 }
 
+func (x *PipelineResponse_Greeting) GetQueries() bool {
+	if x != nil {
+		return x.Queries
+	}
+	return false
+}
+
 type PipelineResponse_Outcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2957,6 +2989,7 @@ type PipelineResponse_Outcome struct {
 	//	*PipelineResponse_Outcome_UpdateSet
 	//	*PipelineResponse_Outcome_TransactWrite
 	//	*PipelineResponse_Outcome_TransactGet
+	//	*PipelineResponse_Outcome_Query
 	Outcome       isPipelineResponse_Outcome_Outcome `protobuf_oneof:"outcome"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3078,6 +3111,15 @@ func (x *PipelineResponse_Outcome) GetTransactGet() *TransactGetResponse {
 	return nil
 }
 
+func (x *PipelineResponse_Outcome) GetQuery() *QueryResponse {
+	if x != nil {
+		if x, ok := x.Outcome.(*PipelineResponse_Outcome_Query); ok {
+			return x.Query
+		}
+	}
+	return nil
+}
+
 type isPipelineResponse_Outcome_Outcome interface {
 	isPipelineResponse_Outcome_Outcome()
 }
@@ -3114,6 +3156,10 @@ type PipelineResponse_Outcome_TransactGet struct {
 	TransactGet *TransactGetResponse `protobuf:"bytes,9,opt,name=transact_get,json=transactGet,proto3,oneof"`
 }
 
+type PipelineResponse_Outcome_Query struct {
+	Query *QueryResponse `protobuf:"bytes,10,opt,name=query,proto3,oneof"`
+}
+
 func (*PipelineResponse_Outcome_Get) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_Put) isPipelineResponse_Outcome_Outcome() {}
@@ -3129,6 +3175,8 @@ func (*PipelineResponse_Outcome_UpdateSet) isPipelineResponse_Outcome_Outcome() 
 func (*PipelineResponse_Outcome_TransactWrite) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_TransactGet) isPipelineResponse_Outcome_Outcome() {}
+
+func (*PipelineResponse_Outcome_Query) isPipelineResponse_Outcome_Outcome() {}
 
 type TransactWriteRequest_Action struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -3765,11 +3813,11 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x06cursor\x18\x02 \x01(\fR\x06cursor\x12\x1a\n" +
 	"\bcomplete\x18\x03 \x01(\bR\bcomplete\x12#\n" +
 	"\rmissing_nodes\x18\x04 \x03(\tR\fmissingNodes\x12\x1b\n" +
-	"\tcaught_up\x18\x05 \x01(\bR\bcaughtUp\"\xfb\x04\n" +
+	"\tcaught_up\x18\x05 \x01(\bR\bcaughtUp\"\xb3\x05\n" +
 	"\x0fPipelineRequest\x12K\n" +
 	"\n" +
 	"operations\x18\x01 \x03(\v2+.quorate.sdkgo.v1.PipelineRequest.OperationR\n" +
-	"operations\x1a\x9a\x04\n" +
+	"operations\x1a\xd2\x04\n" +
 	"\tOperation\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x123\n" +
 	"\atimeout\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\atimeout\x120\n" +
@@ -3780,8 +3828,10 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\n" +
 	"update_set\x18\a \x01(\v2\".quorate.sdkgo.v1.UpdateSetRequestH\x00R\tupdateSet\x12O\n" +
 	"\x0etransact_write\x18\b \x01(\v2&.quorate.sdkgo.v1.TransactWriteRequestH\x00R\rtransactWrite\x12I\n" +
-	"\ftransact_get\x18\t \x01(\v2$.quorate.sdkgo.v1.TransactGetRequestH\x00R\vtransactGetB\x04\n" +
-	"\x02op\"\xdf\b\n" +
+	"\ftransact_get\x18\t \x01(\v2$.quorate.sdkgo.v1.TransactGetRequestH\x00R\vtransactGet\x126\n" +
+	"\x05query\x18\n" +
+	" \x01(\v2\x1e.quorate.sdkgo.v1.QueryRequestH\x00R\x05queryB\x04\n" +
+	"\x02op\"\xb2\t\n" +
 	"\x10PipelineResponse\x12G\n" +
 	"\bgreeting\x18\x01 \x01(\v2+.quorate.sdkgo.v1.PipelineResponse.GreetingR\bgreeting\x12F\n" +
 	"\boutcomes\x18\x02 \x03(\v2*.quorate.sdkgo.v1.PipelineResponse.OutcomeR\boutcomes\x12\x12\n" +
@@ -3793,7 +3843,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"timeMillis\x12\x1f\n" +
 	"\vlead_millis\x18\b \x01(\x03R\n" +
 	"leadMillis\x12\x1d\n" +
-	"\abacklog\x18\t \x01(\bH\x01R\abacklog\x88\x01\x01\x1a\xcb\x01\n" +
+	"\abacklog\x18\t \x01(\bH\x01R\abacklog\x88\x01\x01\x1a\xe5\x01\n" +
 	"\bGreeting\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x12\n" +
 	"\x04boot\x18\x02 \x01(\x06R\x04boot\x12\x1d\n" +
@@ -3803,7 +3853,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x05loops\x18\x05 \x01(\rR\x05loops\x12\x12\n" +
 	"\x04loop\x18\x06 \x01(\rR\x04loop\x12\x14\n" +
 	"\x05pings\x18\a \x01(\bR\x05pings\x12\"\n" +
-	"\ftransactions\x18\b \x01(\bR\ftransactions\x1a\x9b\x04\n" +
+	"\ftransactions\x18\b \x01(\bR\ftransactions\x12\x18\n" +
+	"\aqueries\x18\t \x01(\bR\aqueries\x1a\xd4\x04\n" +
 	"\aOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x121\n" +
 	"\x03get\x18\x02 \x01(\v2\x1d.quorate.sdkgo.v1.GetResponseH\x00R\x03get\x121\n" +
@@ -3814,7 +3865,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\n" +
 	"update_set\x18\a \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSet\x12P\n" +
 	"\x0etransact_write\x18\b \x01(\v2'.quorate.sdkgo.v1.TransactWriteResponseH\x00R\rtransactWrite\x12J\n" +
-	"\ftransact_get\x18\t \x01(\v2%.quorate.sdkgo.v1.TransactGetResponseH\x00R\vtransactGetB\t\n" +
+	"\ftransact_get\x18\t \x01(\v2%.quorate.sdkgo.v1.TransactGetResponseH\x00R\vtransactGet\x127\n" +
+	"\x05query\x18\n" +
+	" \x01(\v2\x1f.quorate.sdkgo.v1.QueryResponseH\x00R\x05queryB\t\n" +
 	"\aoutcomeB\b\n" +
 	"\x06_shareB\n" +
 	"\n" +
@@ -3864,12 +3917,13 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\"R\n" +
 	"\x13TransactGetResponse\x12;\n" +
-	"\tresponses\x18\x01 \x03(\v2\x1d.quorate.sdkgo.v1.GetResponseR\tresponses\"\x9c\x01\n" +
+	"\tresponses\x18\x01 \x03(\v2\x1d.quorate.sdkgo.v1.GetResponseR\tresponses\"\xbf\x01\n" +
 	"\x18PauseTransactionsRequest\x12\x18\n" +
 	"\abuckets\x18\x01 \x03(\tR\abuckets\x12\x14\n" +
 	"\x05since\x18\x02 \x03(\fR\x05since\x12\x19\n" +
 	"\bpause_id\x18\x03 \x01(\x06R\apauseId\x125\n" +
-	"\bduration\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\bduration\"\x95\x02\n" +
+	"\bduration\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\bduration\x12!\n" +
+	"\funread_nodes\x18\x05 \x03(\tR\vunreadNodes\"\x95\x02\n" +
 	"\x19PauseTransactionsResponse\x12\x16\n" +
 	"\x06counts\x18\x01 \x01(\fR\x06counts\x12L\n" +
 	"\abuckets\x18\x02 \x03(\v22.quorate.sdkgo.v1.PauseTransactionsResponse.BucketR\abuckets\x12#\n" +
@@ -4034,52 +4088,54 @@ var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
 	12, // 61: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
 	26, // 62: quorate.sdkgo.v1.PipelineRequest.Operation.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteRequest
 	28, // 63: quorate.sdkgo.v1.PipelineRequest.Operation.transact_get:type_name -> quorate.sdkgo.v1.TransactGetRequest
-	5,  // 64: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	7,  // 65: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	9,  // 66: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	49, // 67: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	11, // 68: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	13, // 69: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	27, // 70: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteResponse
-	29, // 71: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_get:type_name -> quorate.sdkgo.v1.TransactGetResponse
-	45, // 72: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
-	46, // 73: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
-	3,  // 74: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	4,  // 75: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	6,  // 76: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	8,  // 77: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	10, // 78: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	12, // 79: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	14, // 80: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	16, // 81: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	24, // 82: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	18, // 83: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	22, // 84: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	20, // 85: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
-	26, // 86: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
-	28, // 87: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
-	30, // 88: quorate.sdkgo.v1.KvService.PauseTransactions:input_type -> quorate.sdkgo.v1.PauseTransactionsRequest
-	32, // 89: quorate.sdkgo.v1.KvService.HoldChanges:input_type -> quorate.sdkgo.v1.HoldChangesRequest
-	5,  // 90: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	7,  // 91: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	9,  // 92: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	11, // 93: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	13, // 94: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	15, // 95: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	17, // 96: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	25, // 97: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	19, // 98: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	23, // 99: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	21, // 100: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
-	27, // 101: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
-	29, // 102: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
-	31, // 103: quorate.sdkgo.v1.KvService.PauseTransactions:output_type -> quorate.sdkgo.v1.PauseTransactionsResponse
-	33, // 104: quorate.sdkgo.v1.KvService.HoldChanges:output_type -> quorate.sdkgo.v1.HoldChangesResponse
-	90, // [90:105] is the sub-list for method output_type
-	75, // [75:90] is the sub-list for method input_type
-	75, // [75:75] is the sub-list for extension type_name
-	75, // [75:75] is the sub-list for extension extendee
-	0,  // [0:75] is the sub-list for field type_name
+	20, // 64: quorate.sdkgo.v1.PipelineRequest.Operation.query:type_name -> quorate.sdkgo.v1.QueryRequest
+	5,  // 65: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	7,  // 66: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	9,  // 67: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	49, // 68: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	11, // 69: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	13, // 70: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	27, // 71: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteResponse
+	29, // 72: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_get:type_name -> quorate.sdkgo.v1.TransactGetResponse
+	21, // 73: quorate.sdkgo.v1.PipelineResponse.Outcome.query:type_name -> quorate.sdkgo.v1.QueryResponse
+	45, // 74: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
+	46, // 75: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
+	3,  // 76: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
+	4,  // 77: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	6,  // 78: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	8,  // 79: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	10, // 80: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	12, // 81: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	14, // 82: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	16, // 83: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	24, // 84: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	18, // 85: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	22, // 86: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	20, // 87: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
+	26, // 88: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
+	28, // 89: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
+	30, // 90: quorate.sdkgo.v1.KvService.PauseTransactions:input_type -> quorate.sdkgo.v1.PauseTransactionsRequest
+	32, // 91: quorate.sdkgo.v1.KvService.HoldChanges:input_type -> quorate.sdkgo.v1.HoldChangesRequest
+	5,  // 92: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	7,  // 93: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	9,  // 94: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	11, // 95: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	13, // 96: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	15, // 97: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	17, // 98: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	25, // 99: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	19, // 100: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	23, // 101: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	21, // 102: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
+	27, // 103: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
+	29, // 104: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
+	31, // 105: quorate.sdkgo.v1.KvService.PauseTransactions:output_type -> quorate.sdkgo.v1.PauseTransactionsResponse
+	33, // 106: quorate.sdkgo.v1.KvService.HoldChanges:output_type -> quorate.sdkgo.v1.HoldChangesResponse
+	92, // [92:107] is the sub-list for method output_type
+	77, // [77:92] is the sub-list for method input_type
+	77, // [77:77] is the sub-list for extension type_name
+	77, // [77:77] is the sub-list for extension extendee
+	0,  // [0:77] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -4117,6 +4173,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineRequest_Operation_UpdateSet)(nil),
 		(*PipelineRequest_Operation_TransactWrite)(nil),
 		(*PipelineRequest_Operation_TransactGet)(nil),
+		(*PipelineRequest_Operation_Query)(nil),
 	}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
@@ -4127,6 +4184,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineResponse_Outcome_UpdateSet)(nil),
 		(*PipelineResponse_Outcome_TransactWrite)(nil),
 		(*PipelineResponse_Outcome_TransactGet)(nil),
+		(*PipelineResponse_Outcome_Query)(nil),
 	}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39].OneofWrappers = []any{
 		(*TransactWriteRequest_Action_IfVersion)(nil),

@@ -14,7 +14,7 @@ from ._pulse import Pulse
 from ._retry import NOTHING_WRITTEN
 from ._windows import Windows
 
-#: The first five and the last two are also the names of the fields in the messages of a pipeline.
+#: The first six and the last two are also the names of the fields in the messages of a pipeline.
 Operation = Literal[
     "get", "put", "delete", "increment", "update_set", "query", "scan", "changes", "topology", "transact_write", "transact_get"
 ]
@@ -22,6 +22,8 @@ TRANSACTIONS = frozenset({"transact_write", "transact_get"})
 
 #: These may wait at their node for long, and so do not count towards the limit of its stream.
 UNLIMITED_OPERATIONS = frozenset({"query", "scan", "changes", "topology"})
+
+MAX_STREAMED_QUERY_KEYS = 128  #: A node takes no longer page in a stream.
 
 
 @dataclass(slots=True, eq=False)
@@ -50,6 +52,7 @@ class Attempt:
     cautious: bool = False  #: The call might not be able to leave a faulty node, so this is sent only to one that has just answered.
     held: bool = False  #: It has had to wait for that.
     call_age: CallAge | None = None  #: This is set if an earlier attempt of its write may have been applied.
+    short_query: bool = False  #: It asks for a page that a stream may carry.
     wait_seconds: float = 0.0  #: Its node may wait so long for a change.
     cancel_call: Callable[[], None] | None = None  #: This is set while the unary call of such an attempt is open.
 

@@ -478,7 +478,7 @@ class ChangesResponse(_message.Message):
 class PipelineRequest(_message.Message):
     __slots__ = ("operations",)
     class Operation(_message.Message):
-        __slots__ = ("id", "timeout", "get", "put", "delete", "increment", "update_set", "transact_write", "transact_get")
+        __slots__ = ("id", "timeout", "get", "put", "delete", "increment", "update_set", "transact_write", "transact_get", "query")
         ID_FIELD_NUMBER: _ClassVar[int]
         TIMEOUT_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
@@ -488,6 +488,7 @@ class PipelineRequest(_message.Message):
         UPDATE_SET_FIELD_NUMBER: _ClassVar[int]
         TRANSACT_WRITE_FIELD_NUMBER: _ClassVar[int]
         TRANSACT_GET_FIELD_NUMBER: _ClassVar[int]
+        QUERY_FIELD_NUMBER: _ClassVar[int]
         id: int
         timeout: Duration
         get: GetRequest
@@ -497,7 +498,8 @@ class PipelineRequest(_message.Message):
         update_set: UpdateSetRequest
         transact_write: TransactWriteRequest
         transact_get: TransactGetRequest
-        def __init__(self, id: _Optional[int] = ..., timeout: _Optional[_Union[Duration, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., increment: _Optional[_Union[IncrementRequest, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetRequest, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteRequest, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetRequest, _Mapping]] = ...) -> None: ...
+        query: QueryRequest
+        def __init__(self, id: _Optional[int] = ..., timeout: _Optional[_Union[Duration, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., increment: _Optional[_Union[IncrementRequest, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetRequest, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteRequest, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetRequest, _Mapping]] = ..., query: _Optional[_Union[QueryRequest, _Mapping]] = ...) -> None: ...
     OPERATIONS_FIELD_NUMBER: _ClassVar[int]
     operations: _containers.RepeatedCompositeFieldContainer[PipelineRequest.Operation]
     def __init__(self, operations: _Optional[_Iterable[_Union[PipelineRequest.Operation, _Mapping]]] = ...) -> None: ...
@@ -505,7 +507,7 @@ class PipelineRequest(_message.Message):
 class PipelineResponse(_message.Message):
     __slots__ = ("greeting", "outcomes", "load", "epoch", "share", "pong", "time_millis", "lead_millis", "backlog")
     class Greeting(_message.Message):
-        __slots__ = ("node", "boot", "cluster_id", "epoch", "loops", "loop", "pings", "transactions")
+        __slots__ = ("node", "boot", "cluster_id", "epoch", "loops", "loop", "pings", "transactions", "queries")
         NODE_FIELD_NUMBER: _ClassVar[int]
         BOOT_FIELD_NUMBER: _ClassVar[int]
         CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
@@ -514,6 +516,7 @@ class PipelineResponse(_message.Message):
         LOOP_FIELD_NUMBER: _ClassVar[int]
         PINGS_FIELD_NUMBER: _ClassVar[int]
         TRANSACTIONS_FIELD_NUMBER: _ClassVar[int]
+        QUERIES_FIELD_NUMBER: _ClassVar[int]
         node: str
         boot: int
         cluster_id: str
@@ -522,9 +525,10 @@ class PipelineResponse(_message.Message):
         loop: int
         pings: bool
         transactions: bool
-        def __init__(self, node: _Optional[str] = ..., boot: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., loops: _Optional[int] = ..., loop: _Optional[int] = ..., pings: _Optional[bool] = ..., transactions: _Optional[bool] = ...) -> None: ...
+        queries: bool
+        def __init__(self, node: _Optional[str] = ..., boot: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., loops: _Optional[int] = ..., loop: _Optional[int] = ..., pings: _Optional[bool] = ..., transactions: _Optional[bool] = ..., queries: _Optional[bool] = ...) -> None: ...
     class Outcome(_message.Message):
-        __slots__ = ("id", "get", "put", "delete", "error", "increment", "update_set", "transact_write", "transact_get")
+        __slots__ = ("id", "get", "put", "delete", "error", "increment", "update_set", "transact_write", "transact_get", "query")
         ID_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
         PUT_FIELD_NUMBER: _ClassVar[int]
@@ -534,6 +538,7 @@ class PipelineResponse(_message.Message):
         UPDATE_SET_FIELD_NUMBER: _ClassVar[int]
         TRANSACT_WRITE_FIELD_NUMBER: _ClassVar[int]
         TRANSACT_GET_FIELD_NUMBER: _ClassVar[int]
+        QUERY_FIELD_NUMBER: _ClassVar[int]
         id: int
         get: GetResponse
         put: PutResponse
@@ -543,7 +548,8 @@ class PipelineResponse(_message.Message):
         update_set: UpdateSetResponse
         transact_write: TransactWriteResponse
         transact_get: TransactGetResponse
-        def __init__(self, id: _Optional[int] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteResponse, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetResponse, _Mapping]] = ...) -> None: ...
+        query: QueryResponse
+        def __init__(self, id: _Optional[int] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteResponse, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetResponse, _Mapping]] = ..., query: _Optional[_Union[QueryResponse, _Mapping]] = ...) -> None: ...
     GREETING_FIELD_NUMBER: _ClassVar[int]
     OUTCOMES_FIELD_NUMBER: _ClassVar[int]
     LOAD_FIELD_NUMBER: _ClassVar[int]
@@ -640,16 +646,18 @@ class TransactGetResponse(_message.Message):
     def __init__(self, responses: _Optional[_Iterable[_Union[GetResponse, _Mapping]]] = ...) -> None: ...
 
 class PauseTransactionsRequest(_message.Message):
-    __slots__ = ("buckets", "since", "pause_id", "duration")
+    __slots__ = ("buckets", "since", "pause_id", "duration", "unread_nodes")
     BUCKETS_FIELD_NUMBER: _ClassVar[int]
     SINCE_FIELD_NUMBER: _ClassVar[int]
     PAUSE_ID_FIELD_NUMBER: _ClassVar[int]
     DURATION_FIELD_NUMBER: _ClassVar[int]
+    UNREAD_NODES_FIELD_NUMBER: _ClassVar[int]
     buckets: _containers.RepeatedScalarFieldContainer[str]
     since: _containers.RepeatedScalarFieldContainer[bytes]
     pause_id: int
     duration: Duration
-    def __init__(self, buckets: _Optional[_Iterable[str]] = ..., since: _Optional[_Iterable[bytes]] = ..., pause_id: _Optional[int] = ..., duration: _Optional[_Union[Duration, _Mapping]] = ...) -> None: ...
+    unread_nodes: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, buckets: _Optional[_Iterable[str]] = ..., since: _Optional[_Iterable[bytes]] = ..., pause_id: _Optional[int] = ..., duration: _Optional[_Union[Duration, _Mapping]] = ..., unread_nodes: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class PauseTransactionsResponse(_message.Message):
     __slots__ = ("counts", "buckets", "missing_nodes")

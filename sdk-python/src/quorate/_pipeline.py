@@ -79,7 +79,7 @@ class Pipeline:
         self._events = events
         self._boot = 0
         self._cluster_id = ""
-        self._takes_transactions = False
+        self._takes_transactions = self._takes_queries = False
         self._ids = itertools.count(1)
         self._unanswered: dict[int, Attempt] = {}  # The limit and flow control bound their number.
         self._limit = SendLimit()
@@ -255,7 +255,7 @@ class Pipeline:
     def _is_unary(self, attempt: Attempt) -> bool:
         if self._takes_transactions and attempt.operation in TRANSACTIONS:
             return attempt.keys > MAX_STREAMED_TRANSACTION_KEYS or attempt.size > MAX_STREAMED_TRANSACTION_BYTES
-        return attempt.operation in _UNARY_METHODS
+        return attempt.operation in _UNARY_METHODS and not (attempt.short_query and self._takes_queries)
 
     def _heard(self) -> None:
         self._bytes_since_message = 0
@@ -333,6 +333,7 @@ class Pipeline:
         self._boot = greeting.boot
         self._cluster_id = greeting.cluster_id
         self._takes_transactions = greeting.transactions
+        self._takes_queries = greeting.queries
         self.pulse.start_pings(self._send_ping, now - self._opened_at, now)
         self._events.on_greeting(self)
 

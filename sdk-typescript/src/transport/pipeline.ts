@@ -23,11 +23,10 @@ import { FULL_SHARE } from '../order.js';
 import {
   aged,
   isTransaction,
-  type KeyRequest,
+  type ReportedRequest,
   type Response,
   serialize,
   toDuration,
-  type TransactionRequest,
   within,
 } from '../protocol.js';
 import { PATIENCE_MILLIS, PATIENCE_MILLIS_PER_KEY } from '../retry.js';
@@ -55,6 +54,8 @@ const MIN_DOWNLOAD_BYTES = 8 << 10;
 /** A larger transaction is a unary call. It would gain nothing from the stream, and delay the other operations there. */
 const MAX_STREAMED_TRANSACTION_KEYS = 16;
 const MAX_STREAMED_TRANSACTION_BYTES = 64 << 10;
+/** A node takes no longer page of a query in the stream. */
+const MAX_STREAMED_QUERY_KEYS = 128;
 
 export interface PipelineOwner {
   readonly address: string;
@@ -67,8 +68,8 @@ export interface PipelineOwner {
 }
 
 /**
- * One Pipeline stream, with the attempts that wait for an answer on it. Pages, topology requests and the transactions
- * that it does not carry are unary calls that share its channel and its token.
+ * One Pipeline stream, with the attempts that wait for an answer on it. The requests that it does not carry, such as
+ * those for a scan or the topology, are unary calls that share its channel and its token.
  */
 export class Pipeline {
   /** The node's first message, which names its cluster and its boot. */
@@ -183,7 +184,7 @@ export class Pipeline {
       }
       if (request.kind === 'scan') {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
-      } else if (request.kind === 'query') {
+      } else if (request.kind === 'query' && !this.carriesQuery(request.message)) {
         this.callUnary(attempt, QUERY, serialize(QueryRequest, request.message), QueryResponse);
       } else if (request.kind === 'transact_write' && !this.carriesTransaction(attempt)) {
         this.callUnary(
@@ -214,6 +215,10 @@ export class Pipeline {
     if (operations.length === 0) return written();
     this.expectMessage();
     this.stream.write({ operations }, written);
+  }
+
+  private carriesQuery({ countOnly, limit }: QueryRequest): boolean {
+    return !countOnly && limit <= MAX_STREAMED_QUERY_KEYS && this.greeting?.queries === true;
   }
 
   private carriesTransaction({ keys, bytes }: Attempt): boolean {
@@ -350,11 +355,7 @@ export class Pipeline {
   }
 }
 
-function operation(
-  id: number,
-  { kind, message }: KeyRequest | TransactionRequest,
-  millisLeft: number,
-): PipelineRequest_Operation {
+function operation(id: number, { kind, message }: ReportedRequest, millisLeft: number): PipelineRequest_Operation {
   return {
     id: BigInt(id),
     timeout: toDuration(Math.max(millisLeft, 0.001)),
@@ -365,6 +366,7 @@ function operation(
     updateSet: kind === 'update_set' ? message : undefined,
     transactWrite: kind === 'transact_write' ? message : undefined,
     transactGet: kind === 'transact_get' ? message : undefined,
+    query: kind === 'query' ? message : undefined,
   };
 }
 
@@ -377,6 +379,7 @@ function resultOf(outcome: PipelineResponse_Outcome, address: string): Response 
     outcome.increment ??
     outcome.updateSet ??
     outcome.transactWrite ??
-    outcome.transactGet;
+    outcome.transactGet ??
+    outcome.query;
   return response ?? new QuorateError('UNKNOWN', `${address} sent an empty answer`);
 }

@@ -194,6 +194,7 @@ export interface PipelineRequest_Operation {
   updateSet?: UpdateSetRequest | undefined;
   transactWrite?: TransactWriteRequest | undefined;
   transactGet?: TransactGetRequest | undefined;
+  query?: QueryRequest | undefined;
 }
 
 export interface PipelineResponse {
@@ -217,6 +218,7 @@ export interface PipelineResponse_Greeting {
   loop: number;
   pings: boolean;
   transactions: boolean;
+  queries: boolean;
 }
 
 export interface PipelineResponse_Outcome {
@@ -229,6 +231,7 @@ export interface PipelineResponse_Outcome {
   updateSet?: UpdateSetResponse | undefined;
   transactWrite?: TransactWriteResponse | undefined;
   transactGet?: TransactGetResponse | undefined;
+  query?: QueryResponse | undefined;
 }
 
 export interface TransactWriteRequest {
@@ -2349,6 +2352,7 @@ function createBasePipelineRequest_Operation(): PipelineRequest_Operation {
     updateSet: undefined,
     transactWrite: undefined,
     transactGet: undefined,
+    query: undefined,
   };
 }
 
@@ -2383,6 +2387,9 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
     }
     if (message.transactGet !== undefined) {
       TransactGetRequest.encode(message.transactGet, writer.uint32(74).fork()).join();
+    }
+    if (message.query !== undefined) {
+      QueryRequest.encode(message.query, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -2470,6 +2477,14 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
             }
 
             message.transactGet = TransactGetRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.query = QueryRequest.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -2639,7 +2654,17 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
 };
 
 function createBasePipelineResponse_Greeting(): PipelineResponse_Greeting {
-  return { node: "", boot: 0n, clusterId: "", epoch: 0n, loops: 0, loop: 0, pings: false, transactions: false };
+  return {
+    node: "",
+    boot: 0n,
+    clusterId: "",
+    epoch: 0n,
+    loops: 0,
+    loop: 0,
+    pings: false,
+    transactions: false,
+    queries: false,
+  };
 }
 
 export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = {
@@ -2673,6 +2698,9 @@ export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = 
     }
     if (message.transactions !== false) {
       writer.uint32(64).bool(message.transactions);
+    }
+    if (message.queries !== false) {
+      writer.uint32(72).bool(message.queries);
     }
     return writer;
   },
@@ -2754,6 +2782,14 @@ export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = 
             message.transactions = reader.bool();
             continue;
           }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.queries = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2778,6 +2814,7 @@ function createBasePipelineResponse_Outcome(): PipelineResponse_Outcome {
     updateSet: undefined,
     transactWrite: undefined,
     transactGet: undefined,
+    query: undefined,
   };
 }
 
@@ -2812,6 +2849,9 @@ export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
     }
     if (message.transactGet !== undefined) {
       TransactGetResponse.encode(message.transactGet, writer.uint32(74).fork()).join();
+    }
+    if (message.query !== undefined) {
+      QueryResponse.encode(message.query, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -2899,6 +2939,14 @@ export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
             }
 
             message.transactGet = TransactGetResponse.decode(reader, reader.uint32());
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.query = QueryResponse.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -53,6 +53,11 @@ final class AttemptExchange extends Exchange {
     }
 
     @Override
+    protected boolean isShortQuery() {
+        return call instanceof QueryCall query && query.isShort();
+    }
+
+    @Override
     protected boolean isUrgent() {
         return call.demand == TypeDemand.LEASE;
     }

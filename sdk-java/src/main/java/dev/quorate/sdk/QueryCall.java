@@ -9,6 +9,9 @@ import dev.quorate.sdk.transport.NodeConnection;
 
 /** One page of a query. Its prefix takes the place of a key, so it goes to an owner of the group, and is retried and hedged like a get. */
 final class QueryCall extends Call<QueryResponse> {
+    /** A node takes no longer page in a stream. */
+    private static final int MAX_STREAMED_KEYS = 128;
+
     private final QueryRequest request;
 
     QueryCall(Engine engine, QueryRequest request, long startNanos, long deadlineNanos) {
@@ -19,6 +22,10 @@ final class QueryCall extends Call<QueryResponse> {
     @Override
     public RequestKind kind() {
         return RequestKind.QUERY;
+    }
+
+    boolean isShort() {
+        return !request.getCountOnly() && request.getLimit() > 0 && request.getLimit() <= MAX_STREAMED_KEYS;
     }
 
     @Override

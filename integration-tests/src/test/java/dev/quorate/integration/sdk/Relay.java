@@ -19,6 +19,7 @@ import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Topology;
@@ -219,6 +220,9 @@ final class Relay implements AutoCloseable {
         if (operation.hasTransactWrite() || operation.hasTransactGet()) {
             return plannedFor(port, standInFor(operation));
         }
+        if (operation.hasQuery()) {
+            return faultOfQuery(port, operation.getQuery());
+        }
         Target key = targetOf(operation);
         Object request =
                 operation.hasGet() ? operation.getGet() : optionsOf(operation).getRequestId();
@@ -228,6 +232,15 @@ final class Relay implements AutoCloseable {
         Fault fault = plannedFor(port, operation);
         slow.passed(key, request, fault != Fault.NONE || port.lasting() != Fault.NONE);
         return fault;
+    }
+
+    /** A page of a query counts as a get of its prefix, in a stream as in a unary call. */
+    synchronized Fault faultOfQuery(RelayPort port, QueryRequest request) {
+        GetRequest.Builder read = GetRequest.newBuilder()
+                .setBucket(request.getBucket())
+                .setKey(request.getPrefix())
+                .setOptions(request.getOptions());
+        return plannedFor(port, Operation.newBuilder().setGet(read).build());
     }
 
     /** For a transaction or an atomic read that has come as a unary call. */

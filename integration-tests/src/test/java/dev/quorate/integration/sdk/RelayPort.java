@@ -221,18 +221,14 @@ final class RelayPort implements AutoCloseable {
     private final class Pipelines extends KvServiceGrpc.KvServiceImplBase {
         @Override
         public void changes(ChangesRequest request, StreamObserver<ChangesResponse> client) {
-            if (passes(faultOfPage(GetRequest.getDefaultInstance()), client)) {
+            if (passes(faultOfChanges(), client)) {
                 KvServiceGrpc.newStub(node).changes(request, client);
             }
         }
 
         @Override
         public void query(QueryRequest request, StreamObserver<QueryResponse> client) {
-            Fault fault = faultOfPage(GetRequest.newBuilder()
-                    .setBucket(request.getBucket())
-                    .setKey(request.getPrefix())
-                    .setOptions(request.getOptions())
-                    .build());
+            Fault fault = relay.faultOfQuery(RelayPort.this, request);
             if (!passes(fault, client)) {
                 return;
             }
@@ -278,11 +274,13 @@ final class RelayPort implements AutoCloseable {
             }
         }
 
-        /** A page counts as this read. */
-        private Fault faultOfPage(GetRequest read) {
+        /** A page of a feed counts as a get. */
+        private Fault faultOfChanges() {
             return relay.plannedFor(
                     RelayPort.this,
-                    PipelineRequest.Operation.newBuilder().setGet(read).build());
+                    PipelineRequest.Operation.newBuilder()
+                            .setGet(GetRequest.getDefaultInstance())
+                            .build());
         }
 
         /** Whether the request for a page reaches the node. The faults REFUSE, DIE and FREEZE keep it away. */

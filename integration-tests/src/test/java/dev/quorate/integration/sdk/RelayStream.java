@@ -277,6 +277,10 @@ final class RelayStream implements StreamObserver<PipelineResponse> {
             Fault fault = ended.fault();
             if (fault.isRace()) {
                 reportRace(fault, outcome);
+            } else if (fault == Fault.EMPTY) {
+                if (outcome.hasQuery()) {
+                    outcome.setQuery(relay.emptied(outcome.getQuery()));
+                }
             } else if (fault == Fault.MASK) {
                 outcome.setError(relay.refusal());
             } else if (fault != Fault.NONE) {

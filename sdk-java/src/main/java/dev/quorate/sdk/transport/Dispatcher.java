@@ -185,7 +185,7 @@ final class Dispatcher {
 
     private boolean isStreamed(Exchange exchange) {
         if (!exchange.kind().isTransaction()) {
-            return !exchange.kind().isPage();
+            return !exchange.kind().isPage() || (exchange.isShortQuery() && connection.streamsQueries());
         }
         return connection.streamsTransactions()
                 && exchange.keys() <= MAX_STREAMED_TRANSACTION_KEYS
@@ -256,6 +256,7 @@ final class Dispatcher {
             case UPDATE_SET -> exchange.setUpdated(connection, outcome.getUpdateSet());
             case TRANSACT_WRITE -> exchange.committed(connection, outcome.getTransactWrite());
             case TRANSACT_GET -> exchange.gotAtomically(connection, outcome.getTransactGet());
+            case QUERY -> exchange.queried(connection, outcome.getQuery());
             case ERROR ->
                 exchange.failed(
                         connection,

@@ -88,6 +88,11 @@ public abstract class Exchange {
         return 1;
     }
 
+    /** Whether it is a page of a query that a stream may carry. */
+    protected boolean isShortQuery() {
+        return false;
+    }
+
     /** Whether it must not wait for other calls, as those of a lease. */
     protected abstract boolean isUrgent();
 

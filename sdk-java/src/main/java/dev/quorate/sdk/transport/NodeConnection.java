@@ -168,6 +168,11 @@ public final class NodeConnection {
         return greeting != null && greeting.getTransactions();
     }
 
+    /** The same for short queries. */
+    boolean streamsQueries() {
+        return greeting != null && greeting.getQueries();
+    }
+
     /** Exchanges that are queued or unanswered here. */
     public int inFlight() {
         return dispatcher.inFlight();

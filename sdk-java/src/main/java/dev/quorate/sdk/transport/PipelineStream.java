@@ -9,6 +9,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.TransactGetRequest;
 import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
@@ -179,7 +180,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** Adds an exchange that has its id to the next message, and returns whether that is full. */
     boolean add(Exchange exchange) {
         exchange.stream = this;
-        exchange.number = exchange.isUrgent() ? 0 : counted.sent(exchange.keys(), exchange.size());
+        exchange.number = exchange.bypassesLimit() ? 0 : counted.sent(exchange.keys(), exchange.size());
         expectMessageBy(exchange.deadlineNanos());
         batch.add(exchange);
         batchBytes += exchange.size();
@@ -213,7 +214,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             case UPDATE_SET -> operation.setUpdateSet((UpdateSetRequest) request);
             case TRANSACT_WRITE -> operation.setTransactWrite((TransactWriteRequest) request);
             case TRANSACT_GET -> operation.setTransactGet((TransactGetRequest) request);
-            case SCAN, CHANGES, QUERY ->
+            case QUERY -> operation.setQuery((QueryRequest) request);
+            case SCAN, CHANGES ->
                 throw new IllegalStateException("a " + exchange.kind() + " is no operation of a pipeline");
         }
         return operation;

@@ -31,7 +31,7 @@ import io.grpc.Status;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one operation as a unary gRPC call: each page of a scan, a query or a feed, each transaction that no stream takes, and every operation if the client does not pipeline. */
+/** Sends one operation as a unary gRPC call: each page of a scan or a feed, each query and transaction that no stream takes, and every operation if the client does not pipeline. */
 final class UnaryCall {
     /** Learns of the end of the call, also if its exchange was forgotten. */
     interface End {

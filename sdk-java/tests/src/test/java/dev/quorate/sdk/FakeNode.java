@@ -63,8 +63,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
 
@@ -140,6 +140,8 @@ final class FakeNode {
 
     /** What its greetings say. */
     volatile boolean streamsTransactions = true;
+
+    volatile boolean streamsQueries;
 
     /** Gets each call for changes, and answers it or leaves it open. */
     volatile BiConsumer<ChangesRequest, StreamObserver<ChangesResponse>> feed = (request, response) -> {};
@@ -562,6 +564,8 @@ final class FakeNode {
                         operation.getIncrement().getKey(),
                         ByteString.EMPTY,
                         operation.getIncrement().getOptions());
+            case QUERY ->
+                received("query", operation.getQuery().getAfter(), ByteString.EMPTY, WriteOptions.getDefaultInstance());
             case TRANSACT_WRITE -> noteCommit(operation.getTransactWrite());
             case TRANSACT_GET ->
                 received(
@@ -600,6 +604,7 @@ final class FakeNode {
                 outcome.setUpdateSet(UpdateSetResponse.newBuilder().setReport(report()));
             case INCREMENT ->
                 outcome.getIncrementBuilder().setValue(operation.getIncrement().getAmount());
+            case QUERY -> outcome.setQuery(withFittingSiblings(store.page(operation.getQuery())));
             case TRANSACT_WRITE -> outcome.setTransactWrite(resultsOf(operation.getTransactWrite()));
             case TRANSACT_GET -> {
                 for (TransactGetRequest.Item item : operation.getTransactGet().getItemsList()) {
@@ -730,6 +735,7 @@ final class FakeNode {
                                         .setLoop(loop)
                                         .setPings(true)
                                         .setTransactions(streamsTransactions)
+                                        .setQueries(streamsQueries)
                                         .setClusterId(greetsAsCluster)
                                         .setEpoch(cluster.epoch))
                                 .build()));

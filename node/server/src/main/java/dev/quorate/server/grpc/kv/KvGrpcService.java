@@ -245,6 +245,7 @@ public final class KvGrpcService implements BindableService {
                 .setLoop(context.loop().index())
                 .setPings(true)
                 .setTransactions(true)
+                .setQueries(true)
                 .build());
         if (stopping) {
             stream.nodeStops();

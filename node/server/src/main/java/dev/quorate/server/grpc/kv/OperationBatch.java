@@ -58,6 +58,7 @@ record OperationBatch(CountedList<PipelinedOperation> operations, int size) {
                     request = TransactionRequest.merged(in, /* reads= */ false, request);
                 case Operation.TRANSACT_GET_FIELD_NUMBER | DELIMITED ->
                     request = TransactionRequest.merged(in, /* reads= */ true, request);
+                case Operation.QUERY_FIELD_NUMBER | DELIMITED -> request = ShortQuery.merged(in, request);
                 default -> in.skip();
             }
         }

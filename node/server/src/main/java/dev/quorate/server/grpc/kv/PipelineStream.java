@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc.kv;
 
 import com.google.rpc.Status;
+import dev.quorate.core.operation.ClientQuery.QueryAnswer;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.LoneOperation;
@@ -19,6 +20,7 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,8 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     /** SDKs take a node that is quiet for twice as long for stalled. */
     private static final long MAX_QUIET_NANOS = 10_000_000;
 
+    private static final int PAGE_FIELD = PipelineResponse.Outcome.QUERY_FIELD_NUMBER;
+
     private static final Status SENT_AWAY = StatusMapping.sentAway();
 
     /** A message with operations that have not started. */
@@ -80,11 +84,13 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     /** Of them, those under way in the node. */
     private int underWay;
 
-    /** Of those, gets that wait for memory, and transactions that wait for their window. Later operations pass them. */
+    /** Of those, gets that wait for memory, transactions that wait for their window, and queries that wait for room. Later operations pass them. */
     private int waitingApart;
 
-    /** Those that are transactions. Unlike gets they may be large, so they limit how far the node reads ahead. */
-    private int waitingTransactions;
+    /** Those that are transactions or queries. Unlike gets they may be large, so they limit how far the node reads ahead. */
+    private int waitingRequests;
+
+    private final PageRoom pages = new PageRoom();
 
     private int startedInBatch;
     private long batchBeganNanos;
@@ -329,7 +335,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     }
 
     private void receive() {
-        boolean hasRoom = (messages.isEmpty() && waitingTransactions == 0) || queue.mayReadAhead();
+        boolean hasRoom = (messages.isEmpty() && waitingRequests == 0) || queue.mayReadAhead();
         boolean clientReads = outcomes.size() < maxOperations && outcomeBytes < UNTAKEN_BYTES;
         if (mayReceive && !closed && !noMore && hasRoom && clientReads) {
             mayReceive = false;
@@ -350,8 +356,14 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     }
 
     private void begin(@Nullable Duration left) {
-        if (messages.element().request.operations().get(next).request() instanceof TransactionRequest transaction) {
-            beginTransaction(transaction, left);
+        PipelinedRequest first =
+                messages.element().request.operations().get(next).request();
+        if (first instanceof TransactionRequest transaction) {
+            beginOrWait(taken -> new StreamedTransaction(taken, transaction), left);
+            return;
+        }
+        if (first instanceof ShortQuery query) {
+            beginOrWait(taken -> new StreamedQuery(taken, query), left);
             return;
         }
         PipelinedOperation operation = take();
@@ -360,7 +372,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
                     operation.id(),
                     StatusMapping.invalidRequest(
                             "operations.op",
-                            "must be get, put, delete, increment, update_set, transact_write or transact_get"));
+                            "must be get, put, delete, increment, update_set, transact_write, transact_get or query"));
         } else if (redirectable && operations.sendsAway(request)) {
             failed(operation.id(), SENT_AWAY);
         } else {
@@ -374,19 +386,19 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         }
     }
 
-    /** A limping node does not send it away, since it has no owners that the client could ask in turn. */
-    private void beginTransaction(TransactionRequest request, @Nullable Duration left) {
-        var arrival = new WaitingTransaction.Arrival(user(), arrivedNanos(), writeUnreadSinceNanos(), timeout());
+    /** A limping node sends neither a transaction nor a query away, as it does not with their unary calls. */
+    private void beginOrWait(Function<PipelinedOperation, PassableOperation<?>> kind, @Nullable Duration left) {
+        var arrival = new WaitingOperation.Arrival(user(), arrivedNanos(), writeUnreadSinceNanos(), timeout());
         PipelinedOperation operation = take();
-        var transaction = new StreamedTransaction(operation, request);
+        PassableOperation<?> passable = kind.apply(operation);
         // The queue refuses no operation whose time was over on arrival, so that one would wait for ever.
-        if (!queue.holdsBackTransactions() || left != null && left.compareTo(Duration.ZERO) <= 0) {
-            transaction.run(left);
+        if (!passable.isHeldBack() || left != null && left.compareTo(Duration.ZERO) <= 0) {
+            passable.run(left);
         } else if (queue.isFull()) {
-            operations.refuseForMemory(call, transaction);
+            operations.refuseForMemory(call, passable);
         } else {
-            transaction.waits(true);
-            new WaitingTransaction(queue, arrival, transaction, operation.size()).enter();
+            passable.waits(true);
+            new WaitingOperation(queue, arrival, passable, operation.size()).enter();
         }
     }
 
@@ -443,6 +455,9 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
                 bytes += outcome.size();
                 message.outcomes.add(outcome);
                 open--;
+                if (outcome instanceof WireOutcome<?> sent && sent.field() == PAGE_FIELD) {
+                    pages.sent(outcome.size());
+                }
             }
             keep(-bytes);
             message.backlog = queue.waitingBytes() > 0
@@ -450,6 +465,9 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
                     || call.connection().awaitsUnaryCalls();
             sentAtNanos = context.clock().nanos();
             observer.onNext(message);
+        }
+        if (waitingRequests > 0 && !closed) {
+            queue.wake();
         }
         goOn();
         receive();
@@ -499,7 +517,11 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
 
         @Override
         public void answered(A answer) {
-            done(WireOutcome.answered(id, field, layout, answer));
+            done(outcomeOf(answer));
+        }
+
+        final WireMessage outcomeOf(A answer) {
+            return WireOutcome.answered(id, field, layout, answer);
         }
 
         @Override
@@ -519,31 +541,25 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         }
     }
 
-    /** A transaction or an atomic read of the stream. */
-    private final class StreamedTransaction extends StreamedOperation<TransactionAnswer>
-            implements LoneOperation.PendingOperation {
-        private final TransactionRequest request;
-        private final int size;
-
-        StreamedTransaction(PipelinedOperation operation, TransactionRequest request) {
-            super(operation.id(), request.pipelineField(), request.answer());
-            this.request = request;
-            this.size = operation.size();
+    /** An operation that may have to wait for others of its kind, while the rest of the stream passes it. */
+    private abstract class PassableOperation<A> extends StreamedOperation<A> implements LoneOperation.PendingOperation {
+        PassableOperation(long id, int field, FieldWriter.Layout<A> layout) {
+            super(id, field, layout);
         }
 
-        void run(@Nullable Duration left) {
-            operations.transact(call, request.decoded(user(), call.repeated()), left, size, this);
-        }
+        abstract boolean isHeldBack();
+
+        abstract void run(@Nullable Duration left);
 
         @Override
         public void waits(boolean begins) {
-            waitingTransactions += begins ? 1 : -1;
+            waitingRequests += begins ? 1 : -1;
             super.waits(begins);
         }
 
         @Override
         public boolean hasRoom() {
-            return hasRoomForAnswer();
+            return !isHeldBack() && hasRoomForAnswer();
         }
 
         @Override
@@ -556,6 +572,69 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         public void refuse() {
             waits(false);
             failed(operations.waitedTooLong());
+        }
+    }
+
+    /** A transaction or an atomic read of the stream. */
+    private final class StreamedTransaction extends PassableOperation<TransactionAnswer> {
+        private final TransactionRequest request;
+        private final int size;
+
+        StreamedTransaction(PipelinedOperation operation, TransactionRequest request) {
+            super(operation.id(), request.pipelineField(), request.answer());
+            this.request = request;
+            this.size = operation.size();
+        }
+
+        @Override
+        boolean isHeldBack() {
+            return queue.holdsBackTransactions();
+        }
+
+        @Override
+        void run(@Nullable Duration left) {
+            operations.transact(call, request.decoded(user(), call.repeated()), left, size, this);
+        }
+    }
+
+    /** A page of a query of the stream. */
+    private final class StreamedQuery extends PassableOperation<QueryAnswer> {
+        private final ShortQuery request;
+        private final int size;
+        private boolean running;
+
+        StreamedQuery(PipelinedOperation operation, ShortQuery request) {
+            super(operation.id(), PAGE_FIELD, AnswerLayouts::query);
+            this.request = request;
+            this.size = operation.size();
+        }
+
+        @Override
+        boolean isHeldBack() {
+            return !pages.hasRoom();
+        }
+
+        @Override
+        void run(@Nullable Duration left) {
+            running = true;
+            pages.began();
+            operations.query(call, request.decoded(), left, size, this);
+        }
+
+        @Override
+        public void answered(QueryAnswer answer) {
+            WireMessage outcome = outcomeOf(answer);
+            running = false;
+            pages.answered(outcome.size());
+            done(outcome);
+        }
+
+        @Override
+        public void failed(Status status) {
+            if (running) {
+                pages.failed();
+            }
+            super.failed(status);
         }
     }
 }

@@ -30,6 +30,11 @@ final class WireOutcome<T> extends WireMessage {
         return new WireOutcome<>(id, field, error, FieldWriter::fieldsOf);
     }
 
+    /** The number of the field that has the answer or the error. */
+    int field() {
+        return field;
+    }
+
     @Override
     protected void writeFields(FieldWriter out) {
         out.int64(PipelineResponse.Outcome.ID_FIELD_NUMBER, id);

@@ -46,6 +46,7 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanResponse;
@@ -77,10 +78,10 @@ class KvWireLawTest {
     private static final String NO_KIND = "of no kind";
 
     /** Their generated classes read them. */
-    private static final Set<String> TRANSACTIONS = Set.of("transact_write", "transact_get");
+    private static final Set<String> GENERATED = Set.of("transact_write", "transact_get", "query");
 
     private static byte[] anyEncoding(long seed, Descriptor type) {
-        return new Encodings(new Random(seed), field -> null, TRANSACTIONS).any(type);
+        return new Encodings(new Random(seed), field -> null, GENERATED).any(type);
     }
 
     private static Object decoded(@Nullable PipelinedRequest request) {
@@ -88,6 +89,8 @@ class KvWireLawTest {
             return NO_KIND;
         } else if (request instanceof TransactionRequest transaction) {
             return transaction.decoded("ann", false);
+        } else if (request instanceof ShortQuery query) {
+            return query.decoded();
         }
         return request instanceof GetFields get ? get.decoded() : ((WriteFields) request).decoded();
     }
@@ -105,6 +108,8 @@ class KvWireLawTest {
             return TransactionCodec.write(write, "ann", false);
         } else if (request instanceof TransactGetRequest read) {
             return TransactionCodec.get(read);
+        } else if (request instanceof QueryRequest query) {
+            return ShortQuery.decoded(query);
         }
         return request instanceof UpdateSetRequest update ? GeneratedKvCodec.updateSet(update) : NO_KIND;
     }
@@ -444,7 +449,7 @@ class KvWireLawTest {
         assertHasOnly(PipelineRequest.getDescriptor(), "operations");
         assertHasOnly(
                 Operation.getDescriptor(),
-                "id timeout get put delete increment update_set transact_write transact_get");
+                "id timeout get put delete increment update_set transact_write transact_get query");
 
         assertHasOnly(GetResponse.getDescriptor(), "siblings context report weak_not_found partial time");
         assertHasOnly(PutResponse.getDescriptor(), "context siblings report version");
@@ -467,6 +472,7 @@ class KvWireLawTest {
                 PipelineResponse.getDescriptor(),
                 "greeting outcomes load epoch share pong time_millis lead_millis backlog");
         assertHasOnly(
-                Outcome.getDescriptor(), "id get put delete error increment update_set transact_write transact_get");
+                Outcome.getDescriptor(),
+                "id get put delete error increment update_set transact_write transact_get query");
     }
 }

@@ -6,23 +6,21 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction of a pipeline that has found its connection's window full. It waits in the queue as a unary one does, and the other operations of its
- * stream pass it. Its bytes count in the queue, so pongs report a backlog. Confined to the event loop.
+ * A transaction of a pipeline that has found its connection's window full, or a query that has found no {@link PageRoom}. It waits in the queue, and the
+ * other operations of its stream pass it. Its bytes count in the queue, so pongs report a backlog. Confined to the event loop.
  */
-final class WaitingTransaction extends LoneOperation {
-    /** What the stream has told the queue about the operation. The wait in the stream and the wait for the window share one limit. */
+final class WaitingOperation extends LoneOperation {
+    /** What the stream has told the queue about the operation. The wait in the stream and this wait share one limit. */
     record Arrival(
             String user,
             long nanos,
             long writeUnreadSinceNanos,
             @Nullable Duration timeout) {}
 
-    private final ClientQueue queue;
     private final Arrival arrival;
 
-    WaitingTransaction(ClientQueue queue, Arrival arrival, PendingOperation transaction, long requestBytes) {
-        super(queue, transaction, requestBytes);
-        this.queue = queue;
+    WaitingOperation(ClientQueue queue, Arrival arrival, PendingOperation operation, long requestBytes) {
+        super(queue, operation, requestBytes);
         this.arrival = arrival;
     }
 
@@ -33,7 +31,7 @@ final class WaitingTransaction extends LoneOperation {
 
     @Override
     protected boolean isEarly() {
-        return queue.holdsBackTransactions();
+        return false;
     }
 
     @Override
