@@ -19,7 +19,7 @@ export class Lanes {
     const earlier = this.tails.get(id)?.ended;
     const result = earlier ? waitWithin(scope, earlier).then(work) : work();
     // The result alone is not enough, since it rejects early if the scope ends during the wait.
-    this.append(id, Promise.allSettled([earlier, result]), undefined);
+    this.append(id, earlier ? Promise.allSettled([earlier, result]) : result, undefined);
     return result;
   }
 
@@ -42,10 +42,10 @@ export class Lanes {
   }
 
   private append(id: string, work: Promise<unknown>, group: unknown): void {
-    const ended = work.then(() => {
+    const leave = () => {
       if (this.tails.get(id) === tail) this.tails.delete(id);
-    });
-    const tail = { ended, group };
+    };
+    const tail: Tail = { ended: work.then(leave, leave), group };
     this.tails.set(id, tail);
   }
 }

@@ -24,9 +24,15 @@ export function optionsWithin({ deadline, options: { signal } }: TimeLimit): Opt
   return { timeout: deadline - performance.now(), signal };
 }
 
+/** A write asks for the id of its key three times in a row. The bytes of a scope never change. */
+let last: { bucket: string; keyBytes: Buffer; id: string } | undefined;
+
 /** Returns a string that identifies the key among those of all buckets. Latin-1 keeps any two byte sequences apart. */
 export function keyId({ bucket, keyBytes }: Scope): string {
-  return `${bucket}\0${keyBytes.toString('latin1')}`;
+  if (last?.keyBytes !== keyBytes || last.bucket !== bucket) {
+    last = { bucket, keyBytes, id: `${bucket}\0${keyBytes.toString('latin1')}` };
+  }
+  return last.id;
 }
 
 /** Waits for a promise that never rejects, unless the scope's deadline or signal comes first. */

@@ -3,6 +3,7 @@
 import math
 import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Self, Unpack, overload
 
@@ -133,17 +134,7 @@ class AsyncBucket[T]:
 
     async def put(self, key: Key, value: T, **options: Unpack[Options]) -> WriteResult:
         """Stores a value. Without a context, it replaces every write of the key that was acknowledged before."""
-        target = self._write_target(key, options)
-        if isinstance(self._codec, Merged):
-            raise target.error("REQUEST_INVALID", "a put would drop concurrent changes of a set, map or counter; use update")
-        stored = encode(self._codec, target.key, value)
-        session = self._sessions.current()
-        if combining.may_combine(target, stored):
-            response = await combining.put(session, target, stored)
-        else:
-            async with session.lane("put", target):
-                await resolve_empty_context(session, target)
-                response = await (create if target.options.get("if_absent") else writes.put)(session, target, stored)
+        response = await self._put(key, value, options)
         return WriteResult(response.context, to_report(response.report), writes.version_of(response))
 
     async def delete(self, key: Key, **options: Unpack[Options]) -> WriteResult:
@@ -222,7 +213,7 @@ class AsyncBucket[T]:
 
     async def put_many[K: Key](self, values: Mapping[K, T], **options: Unpack[Options]) -> None:
         """Writes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
-        await for_each_key(values, lambda key: self.put(key, values[key], **options), {})
+        await for_each_key(values, lambda key: self._put(key, values[key], options.copy()), {}, self._expect)
 
     async def delete_many(self, keys: Iterable[Key], **options: Unpack[Options]) -> None:
         """Deletes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
@@ -332,6 +323,22 @@ class AsyncBucket[T]:
             options["timeout"] = timeout
         start = WatchPosition(b"", b"" if existing else None) if cursor is None else parse_cursor(cursor)
         return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), Progress(start))
+
+    async def _put(self, key: Key, value: T, options: Options) -> writes.WriteResponse:
+        target = self._write_target(key, options)
+        if isinstance(self._codec, Merged):
+            raise target.error("REQUEST_INVALID", "a put would drop concurrent changes of a set, map or counter; use update")
+        stored = encode(self._codec, target.key, value)
+        session = self._sessions.current()
+        if combining.may_combine(target, stored):
+            return await combining.put(session, target, stored)
+        async with session.lane("put", target):
+            await resolve_empty_context(session, target)
+            return await (create if target.options.get("if_absent") else writes.put)(session, target, stored)
+
+    def _expect(self, keys: Sequence[Key]) -> None:
+        with suppress(Exception):  # The call of each key reports that.
+            self._sessions.current().state.ring.expect(self._name, map(key_bytes, keys))
 
     def _range_delete(self, prefix: Key, options: Options) -> tuple[RangeDelete[T], Options]:
         """Returns the deletion, and the options of the query that feeds it."""

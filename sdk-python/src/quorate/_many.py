@@ -1,7 +1,8 @@
 """Runs one call for each of many keys."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable
+import itertools
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
 
 from ._errors import ManyKeysError
 from ._keys import Key
@@ -16,10 +17,21 @@ def distinct_keys[K: Key](keys: Iterable[K]) -> list[K]:
     return list(dict.fromkeys(keys))
 
 
-async def for_each_key[K: Key, T](keys: Iterable[K], call: Callable[[K], Awaitable[object]], found: dict[K, T]) -> dict[K, T]:
-    """Returns what the calls have added to `found`, in the order of the keys. If any fail, it raises ManyKeysError when all have ended."""
+def _announced[K](keys: list[K], prepare: Callable[[Sequence[K]], None]) -> Iterator[K]:
+    for batch in itertools.batched(keys, MAX_AT_ONCE, strict=False):
+        prepare(batch)
+        yield from batch
+
+
+async def for_each_key[K: Key, T](
+    keys: Iterable[K], call: Callable[[K], Awaitable[object]], found: dict[K, T], prepare: Callable[[Sequence[K]], None] | None = None
+) -> dict[K, T]:
+    """Returns what the calls have added to `found`, in the order of the keys. If any fail, it raises ManyKeysError when all have ended.
+
+    `prepare` gets the keys in batches, each just before its calls.
+    """
     distinct = distinct_keys(keys)
-    remaining = iter(distinct)
+    remaining = _announced(distinct, prepare) if prepare else iter(distinct)
     failures = []
 
     async def work() -> None:

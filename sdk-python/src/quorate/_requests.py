@@ -22,6 +22,12 @@ def get_call(target: Target, retries: Retries = DEFAULT_RETRIES) -> Call[pb.GetR
 
 def put_request(target: Target, value: bytes, context: bytes, replaced: Sequence[pb.Sibling] = ()) -> pb.PutRequest:
     """Returns a request with a new id. With `keep_ttl`, it takes its expiry from the `replaced` siblings."""
+    if not target.options and not target.majority:
+        # A message of options would be built only to be copied.
+        request = pb.PutRequest(bucket=target.bucket, key=target.key, value=value, context=context)
+        options = request.options
+        options.request_id, options.attempt = os.urandom(REQUEST_ID_BYTES), 1
+        return request
     options = _write_options(target)
     ttl = _lifetime(target, "ttl", target.options["ttl"]) if "ttl" in target.options else None
     if target.options.get("keep_ttl") and replaced:

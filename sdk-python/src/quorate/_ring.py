@@ -1,11 +1,11 @@
 """What the client knows about the layout of the cluster."""
 
 import enum
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from . import _messages as pb
-from ._hash import group_of, slot
+from ._hash import group_of, slot, slots
 
 
 class BucketType(enum.StrEnum):
@@ -55,6 +55,13 @@ class Ring:
         self._log2_slots = topology.log2_slots
         self._row_width = topology.row_width
         self._owners = [members[position] for position in topology.owners]
+        self._expected: tuple[str, dict[bytes, int]] = ("", {})  # The last call of `expect` has found these slots in this bucket.
+
+    def expect(self, bucket: str, keys: Iterable[bytes]) -> None:
+        """Hashes the keys together, because `owners` will soon be asked for each."""
+        if placement := self.buckets.get(bucket):
+            groups = {group_of(key, placement.separator) for key in keys} if placement.separator else keys
+            self._expected = bucket, slots(self.hash_seed, placement.bucket_id, groups, self._log2_slots)
 
     def has_separator(self, bucket: str) -> bool:
         return bucket in self.buckets and bool(self.buckets[bucket].separator)
@@ -65,5 +72,9 @@ class Ring:
         if placement is None:
             return []
         group = group_of(key, placement.separator) if placement.separator else key
-        first = slot(self.hash_seed, placement.bucket_id, group, self._log2_slots) * self._row_width
+        expected_in, expected = self._expected
+        row = expected.get(group) if expected_in == bucket else None
+        if row is None:
+            row = slot(self.hash_seed, placement.bucket_id, group, self._log2_slots)
+        first = row * self._row_width
         return self._owners[first : first + placement.replicas]

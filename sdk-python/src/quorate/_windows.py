@@ -3,6 +3,8 @@
 If only the success of the last such attempt counts, no slow one can undo the caller's next write.
 """
 
+import functools
+
 from google.protobuf.message import Message
 
 from . import _messages as pb
@@ -22,6 +24,14 @@ def transfer_millis(message_bytes: int, client_bytes: int, nodes: int) -> int:
     """How long a message may take on a line of 8 Mbit/s. A large one shares it with the other nodes until all `client_bytes` are sent."""
     shared_bytes = min(client_bytes, message_bytes * nodes) if message_bytes > MIN_BYTES else 0
     return min(max(message_bytes, shared_bytes) // BYTES_PER_MILLI, MAX_TRANSFER_MILLIS)
+
+
+@functools.lru_cache(16)  # The first attempts in one message have the same window.
+def _encoded_window(request_type: type[pb.PutRequest | pb.DeleteRequest | pb.UpdateSetRequest], after: int, until: int) -> bytes:
+    addition = request_type()
+    window = addition.options.window
+    window.after_millis, window.until_millis = after, until
+    return addition.SerializeToString()
 
 
 class Windows:
@@ -44,10 +54,7 @@ class Windows:
         self._opened_at = node_millis
         self._after = self.until
         self.until = max(node_millis + delay_millis, self._after, self._needed) + self._length
-        addition = self._request_type()
-        window = addition.options.window
-        window.after_millis, window.until_millis = self._after, self.until
-        return addition.SerializeToString()
+        return _encoded_window(self._request_type, self._after, self.until)  # type: ignore[arg-type]  # The class is hashable.
 
     def extra_millis(self, delay_millis: int) -> int:
         """How long the last attempt may be on its way, or wait at its node for its window, which is no sign of trouble."""
