@@ -29,9 +29,13 @@ type fakeNode struct {
 	scan            func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
 	query           func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error)
 	changes         func(*kvpb.ChangesRequest) (*kvpb.ChangesResponse, error)
+	// withholdsChanges gets the context of each call for changes, which then fails.
+	withholdsChanges func(context.Context)
 	// describe changes the topology, and perform replaces the answers.
 	describe func(*kvpb.Topology)
 	perform  func(*kvpb.PipelineRequest_Operation, *kvpb.PipelineResponse_Outcome)
+	// offersQueries is what its greeting says. Only perform answers those of the stream.
+	offersQueries bool
 
 	address string
 }
@@ -81,6 +85,10 @@ func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 	case scanMethod:
 		return servePage(stream, f.scan)
 	case changesMethod:
+		if f.withholdsChanges != nil {
+			f.withholdsChanges(stream.Context())
+			return stream.Context().Err()
+		}
 		return servePage(stream, f.changes)
 	case queryMethod:
 		return servePage(stream, f.query)
@@ -106,7 +114,7 @@ func (f fakeNode) servePipeline(stream grpc.ServerStream) error {
 	if f.admits != nil && !f.admits(token) {
 		return refusal(ReasonTokenUnknown)
 	}
-	response := &kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1, Pings: true}}
+	response := &kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1, Pings: true, Queries: f.offersQueries}}
 	for {
 		if err := stream.SendMsg(response); err != nil {
 			return err

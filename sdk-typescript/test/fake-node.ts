@@ -8,7 +8,7 @@ import { loadSync } from '@grpc/proto-loader';
 import { ErrorInfo, RetryInfo } from '../src/generated/google/rpc/error_details.js';
 import { Status } from '../src/generated/google/rpc/status.js';
 import { Client, json, latest, type Settings } from '../src/index.js';
-import { serialize, toDuration } from '../src/protocol.js';
+import { serialize, toDuration, toMillis } from '../src/protocol.js';
 
 const stubs = loadSync(['quorate/kv/v1/kv_service.proto', 'quorate/kv/v1/topology_service.proto'], {
   includeDirs: ['../proto/src/main/proto'],
@@ -52,6 +52,7 @@ export interface Operation {
   updateSet?: { add?: Buffer[]; remove?: Buffer[]; options: Write['options'] };
   transactWrite?: Commit;
   transactGet?: AtomicRead;
+  query?: { limit: number };
 }
 
 export interface Commit {
@@ -88,6 +89,11 @@ export class FakeNode extends EventEmitter {
   reports: object[] = [];
   scans = 0;
   withholdsPages = false;
+  cancelledPages = 0;
+  /** The next pages of changes have these fields, and later ones are empty. */
+  changes: object[] = [];
+  /** The calls for changes have allowed these waits. */
+  readonly waits: number[] = [];
   refusesTopology = false;
   /** Runs when a topology is on its way to the client. */
   afterTopology = () => {};
@@ -97,8 +103,11 @@ export class FakeNode extends EventEmitter {
   pages: { entries?: { key: Buffer; context?: Buffer; partial?: boolean }[]; resumeAfter?: Buffer; count?: number }[] =
     [];
   readonly queries: { after?: Buffer; limit: number; countOnly?: boolean; keysOnly?: boolean }[] = [];
-  /** Each greeting says this. */
+  /** The limits of the queries that have come in a stream. */
+  readonly streamedQueries: number[] = [];
+  /** Each greeting says these. */
   offersTransactions = true;
+  offersQueries = false;
   readonly commits: Commit[] = [];
   unaryTransactions = 0;
   /** Every transaction fails for this reason. */
@@ -164,8 +173,12 @@ export class FakeNode extends EventEmitter {
         this.unaryTransactions++;
         answer(null, keysAsValues(request));
       },
-      changes: (_: unknown, answer: grpc.sendUnaryData<object>) =>
-        answer(null, { cursor: Buffer.from('feed'), complete: true }),
+      changes: (call: grpc.ServerUnaryCall<{ wait?: Partial<Time> }, object>, answer: grpc.sendUnaryData<object>) => {
+        const { seconds = 0, nanos = 0 } = call.request.wait ?? {};
+        this.waits.push(toMillis({ seconds, nanos }));
+        if (this.withholdsPages) call.on('cancelled', () => this.cancelledPages++);
+        else answer(null, { cursor: Buffer.from('feed'), complete: true, caughtUp: true, ...this.changes.shift() });
+      },
       scan: (_: unknown, answer: grpc.sendUnaryData<object>) => {
         this.scans++;
         if (!this.withholdsPages) answer(null, { entries: this.keys.map((key) => ({ key })) });
@@ -221,6 +234,7 @@ export class FakeNode extends EventEmitter {
       boot: '18446744073709551615',
       pings: true,
       transactions: this.offersTransactions,
+      queries: this.offersQueries,
     };
     this.send(stream, { greeting });
     stream.on('cancelled', () => {
@@ -246,6 +260,10 @@ export class FakeNode extends EventEmitter {
 
   protected perform(operation: Operation, authorization: string): object {
     const { id, timeout } = operation;
+    if (operation.query) {
+      this.streamedQueries.push(operation.query.limit);
+      return { id, query: this.pages.shift() };
+    }
     if (operation.transactGet) return { id, transactGet: keysAsValues(operation.transactGet) };
     if (operation.transactWrite) {
       const transactWrite = this.commit(operation.transactWrite);

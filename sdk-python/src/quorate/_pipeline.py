@@ -5,6 +5,7 @@ import itertools
 import ssl
 import time
 from collections import deque
+from collections.abc import Awaitable
 from typing import Protocol
 
 from google.protobuf.message import DecodeError, Message
@@ -78,7 +79,7 @@ class Pipeline:
         self._events = events
         self._boot = 0
         self._cluster_id = ""
-        self._takes_transactions = False
+        self._takes_transactions = self._takes_queries = False
         self._ids = itertools.count(1)
         self._unanswered: dict[int, Attempt] = {}  # The limit and flow control bound their number.
         self._limit = SendLimit()
@@ -254,7 +255,7 @@ class Pipeline:
     def _is_unary(self, attempt: Attempt) -> bool:
         if self._takes_transactions and attempt.operation in TRANSACTIONS:
             return attempt.keys > MAX_STREAMED_TRANSACTION_KEYS or attempt.size > MAX_STREAMED_TRANSACTION_BYTES
-        return attempt.operation in _UNARY_METHODS
+        return attempt.operation in _UNARY_METHODS and not (attempt.short_query and self._takes_queries)
 
     def _heard(self) -> None:
         self._bytes_since_message = 0
@@ -332,6 +333,7 @@ class Pipeline:
         self._boot = greeting.boot
         self._cluster_id = greeting.cluster_id
         self._takes_transactions = greeting.transactions
+        self._takes_queries = greeting.queries
         self.pulse.start_pings(self._send_ping, now - self._opened_at, now)
         self._events.on_greeting(self)
 
@@ -346,7 +348,8 @@ class Pipeline:
         method, response_type = _UNARY_METHODS[attempt.operation]
         succeeded = False
         try:
-            response = await self._connection.unary(method, self._metadata, attempt.request, attempt.deadline - time.monotonic())
+            call = self._connection.unary(method, self._metadata, attempt.request, attempt.deadline - time.monotonic())
+            response = await (_unless_ended(attempt, call) if attempt.wait_seconds else call)
             attempt.end(response_type.FromString(response))
             succeeded = True
             self._heard()
@@ -385,6 +388,16 @@ class Pipeline:
         for attempt in self._unanswered.values():
             attempt.end(QuorateError(reason, f"the connection ended before the answer: {end.args[1]}"))
         self._unanswered.clear()
+
+
+async def _unless_ended(attempt: Attempt, call: Awaitable[bytes]) -> bytes:
+    """Cancels the call and raises TimeoutError when the attempt ends, so that its node waits no longer."""
+    async with asyncio.timeout(None if attempt.result is None else 0) as scope:
+        attempt.cancel_call = lambda: scope.reschedule(0)
+        try:
+            return await call
+        finally:
+            attempt.cancel_call = None
 
 
 def _start_time(millis: int) -> bytes:
