@@ -190,6 +190,31 @@ class WholeTransactionsTest {
 
     @Test
     @Tag("full")
+    void anIncrementOnAPartialBackupSavesTheBucketInFull() {
+        source.feed.set = true;
+        Bucket.Builder carts = source.buckets.get("carts").toBuilder();
+        carts.getSettingsBuilder().getChangesBuilder().setSeconds(3600);
+        source.buckets.put("carts", carts.build());
+        create("mon --allow-partial-transactions");
+        moveTo("b");
+
+        assertThat(create("tue --since mon").err())
+                .contains("carts is saved in full: the earlier backup may hold a part");
+        assertThat(restored("mon tue")).containsExactly("b");
+    }
+
+    @Test
+    @Tag("full")
+    void aPartialBackupStaysOneWhenItIsContinued() {
+        source.pagesLeft = 1;
+        assertThat(create("mon --allow-partial-transactions").exitCode()).isEqualTo(5);
+
+        assertThat(create("mon").err()).contains("continuing", "can hold a part of a transaction");
+        assertThat(folder.resolve("mon/backup.json")).content().contains("quorate.backup.v2");
+    }
+
+    @Test
+    @Tag("full")
     void anIncrementOnAFeedThatWasOnlyHeldSavesTheBucketInFull() {
         moveTo("b");
         create("mon");

@@ -68,6 +68,10 @@ record Backup(Path folder, Manifest manifest) {
     }
 
     boolean holdsWholeTransactions() {
+        return holdsWholeTransactions(manifest);
+    }
+
+    static boolean holdsWholeTransactions(Manifest manifest) {
         return manifest.getFormat().equals(WHOLE_FORMAT);
     }
 

@@ -142,6 +142,12 @@ final class BackupCreateCommand extends KvctlCommand {
                                 + "; nothing was written",
                         "continue it in the same way, or name a new folder");
             }
+            if (whole && unfinished.firstCounts().isEmpty()) {
+                whole = false;
+                TornTransactions.note(
+                                "a backup", fresh.getBucketsList().stream().map(Bucket::getType))
+                        .ifPresent(this::say);
+            }
             keys.set(before.keys());
             if (!before.manifest().getId().equals(fresh.getId())) {
                 say("continuing the backup that began at " + before.start() + ", after "

@@ -41,12 +41,20 @@ record FeedBackup(RotatingConnection cluster, boolean allowMissingNodes, boolean
     List<Feed> begin(Manifest fresh, @Nullable Manifest parent) throws InterruptedException {
         List<Feed> feeds = new ArrayList<>();
         for (Bucket bucket : fresh.getBucketsList()) {
-            Feed feed = parent == null ? null : inherited(bucket, parent);
+            // The cursor of a backup that has not read the locks may have passed one whose transaction it holds in
+            // part.
+            boolean lacksLocks = parent != null && withLocks(bucket) && !Backup.holdsWholeTransactions(parent);
+            Feed feed = parent == null || lacksLocks ? null : inherited(bucket, parent);
             if (feed == null) {
                 // Other users do not see the settings, and have to try.
                 feed = fresh.getByAdmin() && !bucket.getSettings().hasChanges() ? null : fromNow(bucket);
                 if (parent != null) {
-                    sayInFull(bucket, feed, "the earlier backup has no cursor for it");
+                    sayInFull(
+                            bucket,
+                            feed,
+                            lacksLocks
+                                    ? "the earlier backup may hold a part of a transaction"
+                                    : "the earlier backup has no cursor for it");
                 }
             }
             if (feed != null) {

@@ -44,7 +44,7 @@ final class RestoreJournal {
                 recent = Files.getLastModifiedTime(file)
                         .toInstant()
                         .isAfter(Instant.now().minus(GOOD_FOR));
-                if (progress.getFinished() && !allOwners) {
+                if (progress.getFinishedCount() > 0 && !allOwners) {
                     progress.clear();
                 }
             }
@@ -69,12 +69,14 @@ final class RestoreJournal {
 
     /** Whether an earlier run has filled this very bucket to its end, so that clients may have written to it since. */
     synchronized boolean hasFinished(Bucket present) {
-        return progress.getFinished() && earlier(present) != null;
+        return progress.getFinishedList().contains(present.getId());
     }
 
     /** The journal stays for the run with {@code --all-owners} that this one has asked for. */
     synchronized void finish() {
-        progress.setFinished(true).clearDoneParts();
+        progress.clearDoneParts().clearFinished();
+        progress.getTargetsBuilderList()
+                .forEach(target -> progress.addFinished(target.clearSettings().getId()));
         save();
     }
 
@@ -88,7 +90,7 @@ final class RestoreJournal {
         if (!targets.stream().allMatch(this::continues)) {
             progress.clearDoneParts();
         }
-        progress.setFinished(targets.stream().allMatch(this::hasFinished));
+
         progress.clearTargets().addAllTargets(targets);
         save();
     }
