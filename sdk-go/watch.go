@@ -158,6 +158,7 @@ func (w *watcher[T]) changes(ctx context.Context) (WatchPage[T], error) {
 	}
 	response, err := fetchWatched[*kvpb.ChangesResponse](ctx, w, request)
 	if err != nil {
+		w.idle = false
 		return WatchPage[T]{}, err
 	}
 	w.position.feed = response.GetCursor()

@@ -88,6 +88,12 @@ class IdleTest(VirtualTestCase):
             await anext(watch)
         self.assertEqual(sorted(wait for node in self.nodes for wait in node.waits), [0, 0.2, 0.2, 0.2, 2, 2])
 
+    async def test_a_caller_that_gives_up_during_the_long_wait_gets_the_next_page(self) -> None:
+        watch = await self.idle_watch()
+        with self.assertRaises(TimeoutError):
+            await asyncio.wait_for(anext(watch), 1)
+        self.assertAlmostEqual(await self.seconds_of(anext(watch)), 0.2, delta=0.01)
+
     async def test_a_long_wait_costs_one_ping_in_half_a_second(self) -> None:
         await anext(await self.idle_watch())
         self.assertEqual(sum(len(node.pings) for node in self.nodes), 3)

@@ -331,8 +331,9 @@ class Bucket[T]:
         every two seconds. The bucket needs a feed: "kvctl bucket set NAME --changes 3d".
 
         With `existing`, a new watch delivers the present keys first. `cursor` continues after a page of a watch with the same bucket,
-        prefix and part. `part=(0, 4)` takes the first of four shares of the keys. `timeout` applies to each page. After the error
-        CURSOR_EXPIRED, changes are missing: discard your copy, and begin again with `existing` and no cursor.
+        prefix and part. `part=(0, 4)` takes the first of four shares of the keys. `timeout` applies to each page, and an idle watch adds
+        its two seconds. After the error CURSOR_EXPIRED, changes are missing: discard your copy, and begin again with `existing` and no
+        cursor.
 
         Example:
             for page in carts.watch(existing=True, cursor=saved):

@@ -391,7 +391,7 @@ class Pipeline:
 
 
 async def _unless_ended(attempt: Attempt, call: Awaitable[bytes]) -> bytes:
-    """Cancels the call and raises TimeoutError when the attempt ends, so that its node waits no longer."""
+    """Cancels the call and raises TimeoutError when the attempt ends."""
     async with asyncio.timeout(None if attempt.result is None else 0) as scope:
         attempt.cancel_call = lambda: scope.reschedule(0)
         try:

@@ -90,6 +90,7 @@ class Feed[T]:
             bucket=target.bucket, prefix=target.key, first_hash=self.first_hash, last_hash=self.last_hash, cursor=at.feed
         )
         if self.idle:
+            self.idle = False  # A caller that gives up sooner gets the next page after the short wait.
             request.wait.seconds = IDLE_WAIT_SECONDS
             target.deadline += IDLE_WAIT_SECONDS
         elif at.feed:

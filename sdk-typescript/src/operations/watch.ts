@@ -114,6 +114,8 @@ class Feed<T> {
       return { entries: this.decode(entries), cursor: formatCursor(this.at), complete: false, missingNodes: [] };
     }
     const request = changesRequest(filters, at.feed, this.idle ? IDLE_WAIT_MILLIS : shortWaitMillis(scope));
+    // A caller that gives up sooner gets the next page after the short wait.
+    this.idle = false;
     const { entries, cursor: feed, complete, missingNodes, caughtUp } = await this.fetch(scope, request);
     this.idle = at.feed.length > 0 && caughtUp && entries.length === 0;
     this.at = { ...at, feed };

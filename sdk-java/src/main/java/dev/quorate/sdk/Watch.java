@@ -127,6 +127,8 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
         }
         ChangesRequest.Builder next = filters.toBuilder().setCursor(from.feed());
         if (idle) {
+            // A caller that gives up sooner gets the next page after the short wait.
+            idle = false;
             next.getWaitBuilder().setSeconds(IDLE_WAIT.toSeconds());
             deadlineNanos += IDLE_WAIT.toNanos();
         } else if (!from.feed().isEmpty()) {

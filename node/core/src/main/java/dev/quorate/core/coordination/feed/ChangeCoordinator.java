@@ -24,6 +24,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.CursorToken;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,6 +40,9 @@ public final class ChangeCoordinator {
     private static final Duration LONGEST_SLEEP = PeerRequest.WakeUp.ASKED_FOR.minusSeconds(2);
 
     private static final int MAX_CALLS = 1024;
+
+    /** Each holds the pages of all members. One write may wake all calls, and the others then wait for their turn. */
+    private static final int MAX_ROUNDS = 256;
 
     /** Of rounds that fail, as they do while a new ring spreads. */
     private static final int MAX_RETRIES = 10;
@@ -63,6 +67,8 @@ public final class ChangeCoordinator {
     // The calls that wait for their next round; at most MAX_CALLS.
     private final Set<FeedCall> pausing = new LinkedHashSet<>();
     private final Map<ChangeFilter, Set<FeedCall>> byFilter = new LinkedHashMap<>();
+    private final ArrayDeque<Runnable> dueRounds = new ArrayDeque<>();
+    private int roundsUnderWay;
     private int calls;
     private boolean stopping;
 
@@ -87,6 +93,7 @@ public final class ChangeCoordinator {
         this.expired =
                 metrics.counter("changes_cursors_expired_total", "Calls of change feeds refused: expired cursor");
         this.refused = metrics.counter("changes_calls_refused_total", "Calls of change feeds refused: too many");
+        metrics.gauge("changes_rounds_waiting", "Rounds of change feeds that wait for their turn", dueRounds::size);
         this.onArrival =
                 metrics.counter("changes_first_rounds_total", "Rounds of change feeds with which a call began");
         this.onWakeUp = metrics.counter("changes_woken_rounds_total", "Rounds of change feeds after a wake-up");
@@ -121,6 +128,16 @@ public final class ChangeCoordinator {
     public void stopWaiting() {
         stopping = true;
         List.copyOf(pausing).forEach(call -> call.round(polled));
+    }
+
+    /** The next round begins in a task of its own, since a round may end before it has returned. */
+    private void endRound() {
+        Runnable next = dueRounds.poll();
+        if (next == null) {
+            roundsUnderWay--;
+        } else {
+            node.loop().execute(next);
+        }
     }
 
     static Failure cursorExpired(String cause) {
@@ -219,6 +236,15 @@ public final class ChangeCoordinator {
 
         private void round(Metrics.Counter cause) {
             endPause();
+            if (roundsUnderWay < MAX_ROUNDS) {
+                roundsUnderWay++;
+                beginRound(cause);
+            } else {
+                dueRounds.add(() -> beginRound(cause));
+            }
+        }
+
+        private void beginRound(Metrics.Counter cause) {
             try {
                 Bucket bucket = checkedBucket();
                 ChangeFilter ofRound = new ChangeFilter(
@@ -244,6 +270,7 @@ public final class ChangeCoordinator {
                                 result -> roundEnded(result, asksForWakeUp))
                         .begin();
             } catch (RefusedException unusable) {
+                endRound();
                 failed(unusable.failure());
             }
         }
@@ -283,6 +310,7 @@ public final class ChangeCoordinator {
         }
 
         private void roundEnded(Result<ChangeRound.RoundPage> result, boolean askedForWakeUp) {
+            endRound();
             if (result instanceof Result.Failed<ChangeRound.RoundPage> failed) {
                 failed(failed.failure());
                 return;

@@ -63,6 +63,9 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     /** Calls of many messages, which are not limited: some stay open for as long as a program runs. */
     private int streams;
 
+    /** Calls of feeds that may wait for seconds, and mostly end without values. They take no place of another call. */
+    private int longWatches;
+
     private boolean madeUnaryCall;
     private boolean sentAway;
     private long crowdedAtNanos = System.nanoTime();
@@ -179,6 +182,14 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
         }
     }
 
+    /** @param change 1 when such a call starts, -1 when it ends */
+    public void longWatches(int change) {
+        longWatches += change;
+        if (change > 0 && toldCalls < allowedCalls()) {
+            tellCalls();
+        }
+    }
+
     private void tellCalls() {
         int now = allowedCalls();
         if (now != toldCalls && http2 != null && http2Context != null) {
@@ -192,7 +203,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     /** Concurrent calls that the client may have now. */
     int allowedCalls() {
         int bySize = (int) Math.max(LEAST_CALLS, BYTES_AT_ONCE / Math.max(1, usualAnswerBytes));
-        return Math.min(mostCalls, Math.min(calls, bySize) + streams);
+        return Math.min(mostCalls, Math.min(calls, bySize) + streams + longWatches);
     }
 
     /** Whether the answers to this many reads would reach the limit for one client. */
@@ -205,7 +216,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
      * the node still reads for the first. When the deadlines of a thousand calls pass together, that would be a thousand large answers in memory.
      */
     public boolean hasEnough() {
-        return areEnough(underWay - ofStreams);
+        return areEnough(underWay - ofStreams - longWatches);
     }
 
     /** The same for the operations of all its calls. */
@@ -297,7 +308,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     public void answered(long bytes) {
         answersSeen = Math.min(REMEMBERED_ANSWERS, answersSeen + 1);
         usualAnswerBytes += (bytes - usualAnswerBytes) / answersSeen;
-        if (toldCalls > LEAST_CALLS + streams && toldCalls * usualAnswerBytes > 2 * BYTES_AT_ONCE) {
+        if (toldCalls > LEAST_CALLS + streams + longWatches && toldCalls * usualAnswerBytes > 2 * BYTES_AT_ONCE) {
             tellCalls();
         }
     }

@@ -195,7 +195,7 @@ public final class ClientOperations {
                     OperationKind.CHANGES,
                     changes.bucket(),
                     null,
-                    left -> router.changes(changes, left),
+                    new OperationRunner.WatchOperation(router, changes),
                     timeout,
                     requestBytes,
                     recipient);

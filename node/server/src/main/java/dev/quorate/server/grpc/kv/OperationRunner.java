@@ -45,6 +45,20 @@ final class OperationRunner {
         }
     }
 
+    /** It may wait for a change for so long that it must not keep other calls of its connection waiting. */
+    record WatchOperation(Router router, ClientChanges request) implements Operation<ClientChanges.ChangesAnswer> {
+        private static final Duration LONG = Duration.ofSeconds(1);
+
+        boolean isLong() {
+            return request.longestWait().compareTo(LONG) >= 0;
+        }
+
+        @Override
+        public CompletionStage<Result<ClientChanges.ChangesAnswer>> start(@Nullable Duration timeout) {
+            return router.changes(request, timeout);
+        }
+    }
+
     private final ServerContext context;
     private final Shard shard;
     private final Admission admission;
@@ -154,6 +168,8 @@ final class OperationRunner {
         from.began(call.streamed());
         if (operation instanceof TransactionOperation transaction) {
             from.queue().transactionBegan(transaction.request.weight());
+        } else if (operation instanceof WatchOperation watch && watch.isLong()) {
+            from.longWatches(1);
         } else if (!kind.isPage()) {
             from.queue().began();
         }
@@ -345,6 +361,8 @@ final class OperationRunner {
         call.connection().ended(call.streamed());
         if (operation instanceof TransactionOperation transaction) {
             call.connection().queue().transactionEnded(transaction.request.weight(), nanos);
+        } else if (operation instanceof WatchOperation watch && watch.isLong()) {
+            call.connection().longWatches(-1);
         } else if (!kind.isPage()) {
             call.connection().queue().ended(nanos);
         }

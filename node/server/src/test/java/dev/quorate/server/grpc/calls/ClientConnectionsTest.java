@@ -223,6 +223,22 @@ class ClientConnectionsTest {
         }
     }
 
+    @Test
+    void longWatchesTakeNoPlaceOfACallForALargeValue() {
+        Capacity capacity = new Capacity(10_000, BUDGET_BYTES, metrics);
+        ClientConnection connection = new ClientConnection(
+                capacity, TestCalls.turns(time, loop, capacity, metrics).newQueue(), null, 1024);
+        connection.answered(100L * ANSWER_BYTES);
+        int allowed = connection.allowedCalls();
+        for (int watch = 0; watch < allowed; watch++) {
+            connection.began(false);
+            connection.longWatches(1);
+        }
+
+        assertThat(connection.hasEnough()).isFalse();
+        assertThat(connection.allowedCalls()).isEqualTo(2 * allowed);
+    }
+
     /** The time for which clients may leave answers unread passes only here. */
     private void pass(Duration duration) throws Exception {
         loop.ask(Patience.LIMIT, () -> {
