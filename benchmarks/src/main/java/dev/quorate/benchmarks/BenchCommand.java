@@ -11,6 +11,7 @@ import dev.quorate.benchmarks.faults.BenchOverloadCommand;
 import dev.quorate.benchmarks.faults.BenchRestartCommand;
 import dev.quorate.benchmarks.features.BenchChangesCommand;
 import dev.quorate.benchmarks.features.BenchCompressionCommand;
+import dev.quorate.benchmarks.features.BenchRangesCommand;
 import dev.quorate.benchmarks.features.BenchTlsCommand;
 import dev.quorate.benchmarks.features.BenchTransactionsCommand;
 import dev.quorate.benchmarks.features.BenchTypesCommand;
@@ -103,6 +104,7 @@ import picocli.CommandLine.Option;
             BenchTlsCommand.class,
             BenchTypesCommand.class,
             BenchTransactionsCommand.class,
+            BenchRangesCommand.class,
             BenchChangesCommand.class
         },
         footer = {

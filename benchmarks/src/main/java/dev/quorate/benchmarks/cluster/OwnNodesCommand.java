@@ -81,6 +81,12 @@ public abstract class OwnNodesCommand extends KvctlCommand {
         return path(directory == null ? Path.of(".quorate", usual) : directory);
     }
 
+    /** The folder of one of several clusters: that of this command, with a suffix to its name. */
+    protected final Path folder(String suffix) {
+        Path folder = directory(spec().name());
+        return folder.resolveSibling(folder.getFileName() + suffix);
+    }
+
     protected final Path path(Path given) {
         return terminal().workingDirectory().resolve(given);
     }

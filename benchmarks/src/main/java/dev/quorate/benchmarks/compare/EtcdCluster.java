@@ -1,6 +1,8 @@
 package dev.quorate.benchmarks.compare;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,6 +37,12 @@ public final class EtcdCluster extends OtherStore {
 
     private String peerUrl(int node) {
         return "http://" + HOST + ":" + peerPort(node);
+    }
+
+    /** Starts the nodes, and returns a client that puts this value. */
+    public EtcdTarget startWithClient(Duration timeout, byte[] value) throws IOException, InterruptedException {
+        start();
+        return new EtcdTarget(addresses(), timeout, key -> value);
     }
 
     /** For example "etcd 3.4.23". */

@@ -15,12 +15,12 @@ import java.util.function.UnaryOperator;
 public final class EtcdTarget implements Target {
     private static final int REQUEST_KEY = 1;
     private static final int REQUEST_VALUE = 2;
-    private static final int RESPONSE_PAIRS = 2;
+    static final int RESPONSE_PAIRS = 2;
 
     private static final int TXN_SUCCESS = 2;
     private static final int OPERATION_PUT = 2;
     private static final MethodDescriptor<Empty, Empty> TXN = method("Txn");
-    private static final MethodDescriptor<Empty, Empty> RANGE = method("Range");
+    static final MethodDescriptor<Empty, Empty> RANGE = method("Range");
     private static final MethodDescriptor<Empty, Empty> PUT = method("Put");
     private static final MethodDescriptor<Empty, Empty> DELETE_RANGE = method("DeleteRange");
 
@@ -70,21 +70,29 @@ public final class EtcdTarget implements Target {
                 completion);
     }
 
-    private static UnknownFieldSet.Field field(byte[] bytes) {
+    UnaryClient client() {
+        return client;
+    }
+
+    static UnknownFieldSet.Field field(byte[] bytes) {
         return UnknownFieldSet.Field.newBuilder()
                 .addLengthDelimited(ByteString.copyFrom(bytes))
                 .build();
     }
 
-    private static Empty message(UnknownFieldSet.Builder fields) {
+    static Empty message(UnknownFieldSet.Builder fields) {
         return Empty.newBuilder().setUnknownFields(fields.build()).build();
     }
 
     private static MethodDescriptor<Empty, Empty> method(String name) {
+        return method(MethodDescriptor.MethodType.UNARY, "KV/" + name);
+    }
+
+    static MethodDescriptor<Empty, Empty> method(MethodDescriptor.MethodType type, String serviceAndName) {
         MethodDescriptor.Marshaller<Empty> anyMessage = ProtoUtils.marshaller(Empty.getDefaultInstance());
         return MethodDescriptor.newBuilder(anyMessage, anyMessage)
-                .setType(MethodDescriptor.MethodType.UNARY)
-                .setFullMethodName("etcdserverpb.KV/" + name)
+                .setType(type)
+                .setFullMethodName("etcdserverpb." + serviceAndName)
                 .build();
     }
 

@@ -194,7 +194,8 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
                         theirLauncher == null ? null : start(folder("-other"), NODES, shape(), theirLauncher);
                 PipelineTarget ourClient = clientOf(ours);
                 PipelineTarget theirClient = theirs == null ? null : clientOf(theirs);
-                EtcdTarget etcdClient = etcd == null ? null : startedClientOf(etcd)) {
+                EtcdTarget etcdClient =
+                        etcd == null ? null : etcd.startWithClient(options().timeout(), VALUE)) {
             List<TransactionStore> stores = builds(ours, ourClient, theirs, theirClient);
             if (etcd != null && etcdClient != null) {
                 fill(etcdClient, keys);
@@ -256,19 +257,9 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
         return sizes.stream().sorted().map(size -> new TransactionLoad(size, users, newKeys, distant));
     }
 
-    private Path folder(String suffix) {
-        Path folder = directory("transactions");
-        return folder.resolveSibling(folder.getFileName() + suffix);
-    }
-
     private PipelineTarget clientOf(RunningCluster cluster) throws InterruptedException {
         cluster.administer("bucket", "create", BUCKET, "--type", "linearizable");
         return PipelineTarget.plain(cluster.access(), options().timeout(), BUCKET, VALUE, true);
-    }
-
-    private EtcdTarget startedClientOf(EtcdCluster etcd) throws IOException, InterruptedException {
-        etcd.start();
-        return new EtcdTarget(etcd.addresses(), options().timeout(), key -> VALUE);
     }
 
     private List<TransactionStore> builds(

@@ -1,4 +1,4 @@
-/** Measures what a feature costs: TLS, the bucket types, change feeds and compression. */
+/** Measures what a feature costs: TLS, the bucket types, transactions, ranges, change feeds and compression. */
 @NullMarked
 package dev.quorate.benchmarks.features;
 

@@ -23,6 +23,9 @@ public final class PipelineTarget implements Target {
     /** Below this, the client refuses nothing itself, so that every refusal comes from a node. */
     private static final int MOST_IN_FLIGHT = 1 << 16;
 
+    /** Values never change here. With a copy of each, the generator would spend an overload collecting garbage. */
+    private static final Codec<byte[]> UNCOPIED = Codec.of(value -> value, bytes -> bytes);
+
     private final QuorateClient client;
     private final Bucket<byte[]> bucket;
     private final UnaryOperator<byte[]> values;
@@ -69,17 +72,16 @@ public final class PipelineTarget implements Target {
                 .maxInFlight(MOST_IN_FLIGHT)
                 .maxInFlightBytes(Integer.MAX_VALUE)
                 .build();
-        // Values never change here. With a copy of each, the generator would spend an overload collecting garbage.
-        bucket = client.bucket(bucketName, Codec.of(value -> value, bytes -> bytes));
+        bucket = client.bucket(bucketName, UNCOPIED);
         this.values = values;
         this.missingIsFailure = missingIsFailure;
         this.reads = reads;
         this.writes = writes;
     }
 
-    private PipelineTarget(PipelineTarget original, ReadOptions reads) {
+    private PipelineTarget(PipelineTarget original, Bucket<byte[]> bucket, ReadOptions reads) {
         this.client = original.client;
-        this.bucket = original.bucket;
+        this.bucket = bucket;
         this.values = original.values;
         this.missingIsFailure = original.missingIsFailure;
         this.reads = reads;
@@ -89,7 +91,17 @@ public final class PipelineTarget implements Target {
 
     /** The same client with other reads. A second one would send contexts that the writes of the first have outdated. Closing either closes both. */
     public PipelineTarget reading(ReadOptions other) {
-        return new PipelineTarget(this, other);
+        return new PipelineTarget(this, bucket, other);
+    }
+
+    /** The same client for another bucket. Closing either closes both. */
+    public PipelineTarget in(String bucketName) {
+        return new PipelineTarget(this, client.bucket(bucketName, UNCOPIED), reads);
+    }
+
+    /** For the calls that are no {@link Operation}. */
+    public Bucket<byte[]> bucket() {
+        return bucket;
     }
 
     /** kvctl takes longer timeouts than the SDK does. */

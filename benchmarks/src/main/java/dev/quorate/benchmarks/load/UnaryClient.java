@@ -4,6 +4,7 @@ import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.NodeError;
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -55,12 +56,20 @@ public final class UnaryClient implements AutoCloseable {
             Q request,
             Function<A, @Nullable String> check,
             Target.Completion completion) {
-        // Nodes in turn. A race between threads would only skip one.
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
+        ClientCalls.asyncUnaryCall(nextChannel().newCall(method, options), request, new OneAnswer<>(check, completion));
+    }
+
+    /** A call without a deadline on the same connections, which the caller starts and cancels. */
+    public <Q, A> ClientCall<Q, A> stream(MethodDescriptor<Q, A> method) {
+        return nextChannel().newCall(method, CallOptions.DEFAULT);
+    }
+
+    /** Nodes in turn. A race between threads would only skip one. */
+    private ManagedChannel nextChannel() {
         int turn = next;
         next = turn + 1 == channels.length ? 0 : turn + 1;
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
-        ClientCalls.asyncUnaryCall(
-                channels[turn].newCall(method, options), request, new OneAnswer<>(check, completion));
+        return channels[turn];
     }
 
     @Override

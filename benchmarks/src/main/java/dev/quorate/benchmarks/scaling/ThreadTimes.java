@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Processor time of nodes in microseconds, by kind of thread, and what it allows on larger machines. Linux only. */
-record ThreadTimes(double loops, double log, double flush, double all) {
+public record ThreadTimes(double loops, double log, double flush, double all) {
     static final ThreadTimes NONE = new ThreadTimes(0, 0, 0, 0);
 
     /** A machine is never used in full. */
@@ -19,7 +19,7 @@ record ThreadTimes(double loops, double log, double flush, double all) {
     record Ceiling(double throughput, String fullFirst) {}
 
     /** Since the processes began. Without the compilers, whose work ends. */
-    static ThreadTimes of(ServerProcesses servers) throws IOException {
+    public static ThreadTimes of(ServerProcesses servers) throws IOException {
         ThreadTimes sum = NONE;
         for (long pid : servers.pids()) {
             try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {

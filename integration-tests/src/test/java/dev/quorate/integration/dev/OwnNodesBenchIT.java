@@ -138,6 +138,28 @@ final class OwnNodesBenchIT {
         assertThat(folder.resolve(".quorate/transactions-other")).doesNotExist();
     }
 
+    /** The command fails at a wrong answer. A query of these keys has two pages. With etcd, if that is installed. */
+    @Test
+    void rangesMeasuresEveryCase() throws Exception {
+        boolean withEtcd = succeeds("command -v etcd");
+
+        String report = bench("ranges --keys=1100 --reverse --rounds=1 --warm-up=0 --duration=100ms --timeout=60s"
+                + (withEtcd ? " --etcd=etcd" : ""));
+
+        List<String> rows = report.lines()
+                .filter(line -> line.contains("| this build |") || line.contains("| etcd |"))
+                .toList();
+        assertThat(rows).hasSize(withEtcd ? 18 : 9).allSatisfy(row -> {
+            String failed = row.substring(row.lastIndexOf('|', row.length() - 2));
+            assertThat(reasonsIn(failed)).as(row).allMatch(starvationOf(row.contains("| etcd |") ? "etcd" : "latest"));
+        });
+        assertThat(report)
+                .containsPattern("page behind 1100 deleted keys \\| this build \\| [1-9][0-9]* \\| [0-9.]+ \\|")
+                .contains("| CPU to the base |");
+        assertThat(folder.resolve(".quorate/ranges")).doesNotExist();
+        assertThat(folder.resolve(".quorate/ranges-etcd")).doesNotExist();
+    }
+
     @Test
     void compareMeasuresEveryStoreAndDrawsTheSameChartFromTheSavedResult() throws Exception {
         assumeTrue(succeeds("valkey-server --version && etcd --version"), "needs valkey-server and etcd");
