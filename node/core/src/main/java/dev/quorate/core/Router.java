@@ -251,6 +251,8 @@ public final class Router {
             compareRoots(from, roots, timeout, answer);
         } else if (request instanceof PeerRequest.VouchForSpans spans) {
             vouchForSpans(from, spans, timeout, answer);
+        } else if (request instanceof PeerRequest.ScanSlots slots && !range.isAll()) {
+            new ScanParts(slots, range).ask((loop, part, here) -> toShard(loop, from, part, timeout, here), answer);
         } else {
             toShard(loopOfRange(request), from, request, timeout, answer);
         }

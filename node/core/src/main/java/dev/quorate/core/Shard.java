@@ -474,8 +474,7 @@ public final class Shard {
     }
 
     private void answerPeer(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
-        if (state == NodeState.OLD_COPY
-                || request instanceof PeerRequest.ScanPage && !node.time().isKnown()) {
+        if (state == NodeState.OLD_COPY || isOfScan(request) && !node.time().isKnown()) {
             answer.accept(PeerReply.Refused.NOT_READY);
             return;
         }
@@ -501,6 +500,10 @@ public final class Shard {
         }
         if (request instanceof PeerRequest.ScanPage page) {
             scanPages.read(page, bounded(timeout), reply -> answer.accept(unlessExhausted(reply)));
+            return;
+        }
+        if (request instanceof PeerRequest.ScanSlots slots) {
+            scanPages.read(slots, bounded(timeout), reply -> answer.accept(unlessExhausted(reply)));
             return;
         }
         if (!(request instanceof PeerRequest.Keyed keyed)) {
@@ -558,7 +561,11 @@ public final class Shard {
         boolean writes = request instanceof PeerRequest.Replicate
                 || request instanceof PeerRequest.Offer
                 || request instanceof PeerRequest.ForwardWrite;
-        return request instanceof PeerRequest.ScanPage || request instanceof PeerRequest.Keyed && !writes;
+        return isOfScan(request) || request instanceof PeerRequest.Keyed && !writes;
+    }
+
+    private static boolean isOfScan(PeerRequest request) {
+        return request instanceof PeerRequest.ScanPage || request instanceof PeerRequest.ScanSlots;
     }
 
     PeerReply unlessExhausted(PeerReply reply) {

@@ -258,10 +258,11 @@ class ConsensusTracesTest {
     }
 
     private void anOwnerLosesItsDiskBetweenTwoPages() {
-        world.refuse(requests(PeerRequest.ScanPage.class, D, C).or(rounds(A, C)).or(rounds(C, B)));
+        world.separate((from, to) -> from == D && to == C || from == C && to == D);
+        world.refuse(rounds(A, C).or(rounds(C, B)));
         Runnable accept = world.park(acceptsOf(A));
         world.call(A, PUT);
-        Runnable secondPage = world.park(requests(PeerRequest.ScanPage.class, D, B));
+        Runnable secondPage = world.park(requests(PeerRequest.ScanSlots.class, D, B));
         world.scan(D);
         world.wipe(A);
         accept.run();

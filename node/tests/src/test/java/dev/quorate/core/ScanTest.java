@@ -122,6 +122,9 @@ class ScanTest {
     @Test
     @Tag("full")
     void isSlowWhileQueuesAreHalfFullUnlessThatLastsOrTimeIsShort() {
+        // With 32 slots a page takes two steps, and each is held.
+        world.change(RingEdit::split);
+        world.change(RingEdit::split);
         fill("", "k", 600);
         assertThat(millisOfAPage(null)).isLessThan(100);
 

@@ -57,6 +57,7 @@ class LifecycleSimulationTest {
                     "sim_old_copies_turned_away_total",
                     "sim_touches_that_lost_to_a_write_total",
                     "sim_scans_resumed_after_a_split_total",
+                    "scan_slots_not_reached_total",
                     "sim_conditional_writes_alone_total",
                     "sim_conditional_writes_contested_total",
                     "sim_buckets_dropped_total")) {

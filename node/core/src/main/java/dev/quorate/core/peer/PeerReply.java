@@ -110,11 +110,35 @@ public sealed interface PeerReply {
     }
 
     /** To {@link PeerRequest.ScanPage}: ascending by hash, and complete up to {@code coveredTo}. */
-    record PageScanned(List<KeyedObject> records, KeyHash coveredTo) implements PeerReply {
+    record PageScanned(List<KeyedObject> records, KeyHash coveredTo) implements PeerReply, RangeAnswer {
         @Override
         public long valueBytes() {
             return bytesOf(records);
         }
+    }
+
+    /** To {@link PeerRequest.ScanSlots}: one answer for each range, in their order. */
+    record SlotsScanned(List<RangeAnswer> ranges) implements PeerReply {
+        public SlotsScanned {
+            ranges = List.copyOf(ranges);
+        }
+
+        @Override
+        public long valueBytes() {
+            long bytes = 0;
+            for (RangeAnswer range : ranges) {
+                bytes += range instanceof PageScanned page ? page.valueBytes() : 0;
+            }
+            return bytes;
+        }
+    }
+
+    /** What an owner says about one range of a scan. */
+    sealed interface RangeAnswer permits PageScanned, Refused, NotReached {}
+
+    /** The answer has reached its limits before this range, which may hold any records. */
+    enum NotReached implements RangeAnswer {
+        INSTANCE
     }
 
     /**
@@ -376,7 +400,7 @@ public sealed interface PeerReply {
     }
 
     /** To any request: nothing was done. */
-    record Refused(Refusal refusal) implements PeerReply {
+    record Refused(Refusal refusal) implements PeerReply, RangeAnswer {
         public static final Refused OVERLOADED = new Refused(Refusal.OVERLOADED);
         public static final Refused NOT_READY = new Refused(Refusal.NOT_READY);
     }

@@ -442,7 +442,37 @@ public sealed interface PeerRequest {
      */
     record ScanPage(
             KeyHash first, KeyHash last, long rowEpoch, int bucketId, Bytes prefix, boolean keysOnly, int maxKeys)
-            implements PeerRequest {}
+            implements PeerRequest {
+        public ScanRange range() {
+            return new ScanRange(first, last, rowEpoch);
+        }
+
+        /** The same filters for these ranges. */
+        public ScanSlots over(List<ScanRange> ranges) {
+            return new ScanSlots(ranges, bucketId, prefix, keysOnly, maxKeys);
+        }
+    }
+
+    /**
+     * As one {@link ScanPage} for each range, but the ranges of one event loop share the limits of one answer.
+     *
+     * @param ranges ascending and without overlap, from 1 to {@link #MAX_RANGES}
+     */
+    record ScanSlots(List<ScanRange> ranges, int bucketId, Bytes prefix, boolean keysOnly, int maxKeys)
+            implements PeerRequest {
+        public static final int MAX_RANGES = 1024;
+
+        public ScanSlots {
+            ranges = List.copyOf(ranges);
+        }
+
+        public ScanSlots over(List<ScanRange> others) {
+            return new ScanSlots(others, bucketId, prefix, keysOnly, maxKeys);
+        }
+    }
+
+    /** The hashes from {@code first} to {@code last} within one slot, and the epoch of the row that the sender uses for them. */
+    record ScanRange(KeyHash first, KeyHash last, long rowEpoch) {}
 
     /**
      * Send the records of one group from the start of a range, in the order of their sort keys, ended ones included. The hash of a group's key is the

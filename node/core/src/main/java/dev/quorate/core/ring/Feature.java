@@ -14,6 +14,8 @@ public enum Feature {
     WHOLE_BACKUPS(12),
     /** Queries pass deleted keys, and count keys, by summaries that the owners keep. */
     SPAN_SUMMARIES(12),
+    /** A step of a scan sends each owner one request for all its slots. */
+    SCANS_BY_OWNER(12),
     /** A counter keeps the number of a put apart from its increments. */
     COUNTER_BASES(12),
     /** A transaction locks its keys before it has a record, and is answered when that is chosen. */

@@ -33,6 +33,7 @@ final class LostDisks {
         servedUnaware |= unaware.contains(machine)
                 && (request instanceof PeerRequest.Keyed
                         || request instanceof PeerRequest.ScanPage
+                        || request instanceof PeerRequest.ScanSlots
                         || request instanceof PeerRequest.StoreRecords);
     }
 

@@ -77,6 +77,9 @@ final class UpgradeWitness {
         if (request instanceof PeerRequest.QuerySpans && !ring.latest().allows(Feature.SPAN_SUMMARIES)) {
             violated(message.from() + " sent " + request + " below the level of summaries");
         }
+        if (request instanceof PeerRequest.ScanSlots && !ring.latest().allows(Feature.SCANS_BY_OWNER)) {
+            violated(message.from() + " sent " + request + " below the level of scans by owner");
+        }
         if (isOfTwoRoundCommit(request) && !ring.latest().allows(Feature.COMMIT_IN_TWO_ROUNDS)) {
             violated(message.from() + " sent " + request + " below the level of the commit in two rounds");
         }

@@ -56,6 +56,7 @@ public final class TestStorage implements Storage {
     private int recordsScanned;
     private boolean syncsHeld;
     private boolean readsHeld;
+    private boolean bucketScansHeld;
     private boolean readsBroken;
     private boolean full;
     private @Nullable Pressure refusal;
@@ -120,6 +121,11 @@ public final class TestStorage implements Storage {
         readsHeld = true;
     }
 
+    /** As {@link #holdReads}, for scans of buckets. */
+    public void holdBucketScans() {
+        bucketScansHeld = true;
+    }
+
     public void releaseReads() {
         takeHeldReads().run();
     }
@@ -127,6 +133,7 @@ public final class TestStorage implements Storage {
     /** Holds no more reads. Those that are held complete when the result is run. */
     public Runnable takeHeldReads() {
         readsHeld = false;
+        bucketScansHeld = false;
         List<Runnable> due = List.copyOf(heldReads);
         heldReads.clear();
         return () -> due.forEach(Runnable::run);
@@ -286,12 +293,13 @@ public final class TestStorage implements Storage {
         CompletionStage<@Nullable Bytes> stored = storage.get(table, key);
         CompletionStage<@Nullable Bytes> found =
                 preset == null ? stored : stored.thenApply(value -> value == null ? preset : value);
-        if (!readsHeld) {
-            return found;
-        }
-        // Read now and delivered later, so that a slow reader gets outdated data.
-        SimFuture<@Nullable Bytes> late = new SimFuture<>(world);
-        heldReads.add(() -> found.thenAccept(late::complete));
+        return readsHeld ? held(found) : found;
+    }
+
+    /** Read now and delivered later, so that a slow reader gets outdated data. */
+    private <T extends @Nullable Object> CompletionStage<T> held(CompletionStage<T> read) {
+        SimFuture<T> late = new SimFuture<>(world);
+        heldReads.add(() -> read.thenAccept(late::complete));
         return late;
     }
 
@@ -345,8 +353,9 @@ public final class TestStorage implements Storage {
     @Override
     public CompletionStage<Page> scanBuckets(Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
         scans.merge(Table.DATA, 1, Integer::sum);
-        return storage.scanBuckets(
+        CompletionStage<Page> scanned = storage.scanBuckets(
                 bucketIds, range, new ScanBudget(Math.min(mostInAPage, budget.maxEntries()), budget.maxBytes()));
+        return bucketScansHeld ? held(scanned) : scanned;
     }
 
     @Override

@@ -7,21 +7,25 @@ import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.PageEntries;
 import dev.quorate.core.coordination.request.PageRetries;
 import dev.quorate.core.coordination.request.TypeChecks;
+import dev.quorate.core.coordination.scan.SlotScan.OwnerChoice;
 import dev.quorate.core.coordination.scan.SlotScan.ScanQuorum;
 import dev.quorate.core.coordination.scan.SlotScan.SlotPage;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientScan.ScanAnswer;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
@@ -46,8 +50,10 @@ public final class ScanCoordinator {
     /** Hashes spread records evenly, so the slots of one step predict the size of so many times as many. */
     private static final int WIDENING = 4;
 
-    // Each step takes a round trip. It asks for many slots if they have few records together, matching or not.
+    /** The most in the first step of a page. */
     private static final int LARGE_SLOTS_AT_ONCE = 16;
+
+    // While each slot takes its own requests, a step has more only if they have few records together, matching or not.
     private static final int SMALL_SLOTS_AT_ONCE = 256;
     private static final int RECORDS_OF_SMALL_SLOTS = 2048;
 
@@ -59,6 +65,8 @@ public final class ScanCoordinator {
     private final Capacity capacity;
     private final ScanToken tokens;
     private final Metrics.Counter pages;
+    private final Metrics.Counter requestsSent;
+    private final Metrics.Counter notReached;
     private final BackgroundThrottle throttle;
 
     public ScanCoordinator(
@@ -79,6 +87,9 @@ public final class ScanCoordinator {
         this.throttle = throttle;
 
         this.pages = node.metrics().counter("scan_pages_total", "Pages of scans coordinated");
+        this.requestsSent = node.metrics().counter("scan_requests_total", "Requests to owners for pages of scans");
+        this.notReached = node.metrics()
+                .counter("scan_slots_not_reached_total", "Slots of scans left for a later step: an answer was full");
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
@@ -147,9 +158,13 @@ public final class ScanCoordinator {
         /** So many probably fit into a step, even if all their records match and have the largest size. */
         private final int fittingSlots;
 
+        /** Every owner takes its share of the pages: reading the records limits a scan, not the network. */
+        private final OwnerChoice choice = new OwnerChoice(node.random().nextInt(Integer.MAX_VALUE), datacenter);
+
         private final KeyHash start;
         private KeyHash next;
         private int slotsAtOnce;
+        private final boolean byOwner = node.ring().state().allows(Feature.SCANS_BY_OWNER);
         private boolean withinASlot;
         private boolean finished;
 
@@ -179,8 +194,13 @@ public final class ScanCoordinator {
             this.fittingSlots = slotsWith(Math.min(
                     keysOfAStep(),
                     Math.max(1, PageEntries.MAX_BYTES / local.config().maxRecordBytes())));
-            // The first step checks the estimate, since this replica may have missed many writes.
-            this.slotsAtOnce = Math.min(fittingSlots, LARGE_SLOTS_AT_ONCE);
+            // The first step checks the estimate, since this replica may have missed many writes. It counts all
+            // buckets,
+            // so it is used only where the last page has ended within a slot, as nearly all pages of a large bucket do.
+            int log2Slots = node.table().log2Slots();
+            boolean beginsASlot = resumed.equals(KeyHash.firstOf(resumed.slot(log2Slots), log2Slots));
+            this.slotsAtOnce =
+                    byOwner && beginsASlot ? LARGE_SLOTS_AT_ONCE : Math.min(fittingSlots, LARGE_SLOTS_AT_ONCE);
         }
 
         void askSlots() {
@@ -207,8 +227,9 @@ public final class ScanCoordinator {
                 first = last.next();
             }
             SortedMap<KeyHash, Result<SlotPage>> results = new TreeMap<>();
+            ScanRequests owners = new ScanRequests(local, own, byOwner, deadlineNanos, requestsSent);
             for (PeerRequest.ScanPage request : requests) {
-                new SlotScan(local, registers, datacenter, own, request, quorums, deadlineNanos, result -> {
+                new SlotScan(local, this::readRegister, choice, owners, request, quorums, result -> {
                             capacity.hold(bytesOf(result));
                             results.put(request.first(), result);
                             if (results.size() == requests.size()) {
@@ -218,6 +239,11 @@ public final class ScanCoordinator {
                         })
                         .ask();
             }
+            owners.sendWave();
+        }
+
+        private void readRegister(Key key, Consumer<Result<GetAnswer>> then) {
+            registers.getForScan(key, own, node.timeUntil(deadlineNanos), then);
         }
 
         /** This scan is one of the operations. */
@@ -234,15 +260,21 @@ public final class ScanCoordinator {
         /** What follows a slot that is not complete is dropped, and asked for again. */
         private void take(List<PeerRequest.ScanPage> requests, List<Result<SlotPage>> results) {
             int before = page.keys().size();
-            boolean complete = true;
-            for (int i = 0; i < results.size() && complete && !finished; i++) {
+            long bytesBefore = page.bytes();
+            int complete = 0;
+            for (int i = 0; i < results.size() && complete == i && !finished; i++) {
                 if (results.get(i) instanceof Result.Failed<SlotPage> failed) {
                     failed(failed.failure());
                     return;
                 }
                 SlotPage slot = ((Result.Answered<SlotPage>) results.get(i)).answer();
-                take(slot);
-                complete = slot.coveredTo().equals(requests.get(i).last());
+                KeyHash coveredTo = slot.coveredTo();
+                if (coveredTo == null) {
+                    notReached.add(results.size() - i);
+                } else {
+                    take(slot, coveredTo);
+                    complete += coveredTo.equals(requests.get(i).last()) ? 1 : 0;
+                }
             }
             if (finished) {
                 return;
@@ -251,26 +283,39 @@ public final class ScanCoordinator {
                 answer(tokens.seal(identity, next));
                 return;
             }
-            // The rest of a slot says nothing about the size of the next ones.
-            slotsAtOnce =
-                    complete && !withinASlot ? slotsAfter(results, page.keys().size() - before) : 1;
-            withinASlot = !complete;
+            int found = page.keys().size() - before;
+            long shownBytes = page.bytes() - bytesBefore;
+            if (complete == results.size()) {
+                // The rest of a slot says nothing about the size of the next ones.
+                slotsAtOnce = withinASlot && complete == 1 ? 1 : slotsAfter(results, found, shownBytes);
+            } else {
+                // An owner's slots share the limits of its answer, so as many as were complete will probably fit again.
+                slotsAtOnce = byOwner && complete > 1
+                        ? Math.min(complete, slotsAfter(results.subList(0, complete), found, shownBytes))
+                        : 1;
+            }
+            withinASlot = complete < results.size();
             throttle.afterUnshared(BackgroundActivity.SCAN, page.keys().size(), beganNanos, this::askSlots);
         }
 
-        /** As many slots as the next step probably needs, after these have given so many keys. */
-        private int slotsAfter(List<Result<SlotPage>> slots, int found) {
-            long foundBytes = slots.stream().mapToLong(PageAttempt::bytesOf).sum();
+        /** As many slots as the next step probably needs, after these have given so many keys and bytes. */
+        private int slotsAfter(List<Result<SlotPage>> slots, int found, long shownBytes) {
+            // Compressed values take more room in the page than in the answers.
+            long foundBytes = Math.max(
+                    shownBytes, slots.stream().mapToLong(PageAttempt::bytesOf).sum());
             long forKeys = found == 0 ? Long.MAX_VALUE : (long) keysOfAStep() * slots.size() / found;
             long forBytes = (PageEntries.MAX_BYTES - page.bytes()) * slots.size() / Math.max(1, foundBytes);
             int predictable = Math.max(fittingSlots, WIDENING * slots.size());
             int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), predictable));
+            if (byOwner) {
+                return Math.min(needed, PeerRequest.ScanSlots.MAX_RANGES);
+            }
             return needed <= LARGE_SLOTS_AT_ONCE
                     ? needed
                     : Math.min(needed, Math.max(LARGE_SLOTS_AT_ONCE, slotsWith(RECORDS_OF_SMALL_SLOTS)));
         }
 
-        private void take(SlotPage slot) {
+        private void take(SlotPage slot, KeyHash coveredTo) {
             try {
                 for (PageMerge.Merged<KeyHash> each : slot.records()) {
                     if (!page.add(each.place(), each.record(), false)) {
@@ -282,10 +327,10 @@ public final class ScanCoordinator {
                 finish(Result.failed(unreadable.failure()));
                 return;
             }
-            if (slot.coveredTo().equals(scan.last())) {
+            if (coveredTo.equals(scan.last())) {
                 answer(Bytes.EMPTY);
             } else {
-                next = slot.coveredTo().next();
+                next = coveredTo.next();
             }
         }
 

@@ -1,27 +1,25 @@
 package dev.quorate.core.coordination.scan;
 
-import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.linearizable.RegisterScan;
 import dev.quorate.core.coordination.quorum.LocalDatacenter;
 import dev.quorate.core.coordination.read.PageMerge;
+import dev.quorate.core.coordination.scan.ScanRequests.OwnerWait;
+import dev.quorate.core.coordination.scan.ScanRequests.SlotQuestion;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.Compared.KeyedObject;
-import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.version.Ballots;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,71 +28,108 @@ import org.jspecify.annotations.Nullable;
  * they keep an owner that missed a delete from showing the value. Confined to the event loop.
  */
 final class SlotScan {
-    /** The records up to {@code coveredTo}, by hash. */
-    record SlotPage(List<PageMerge.Merged<KeyHash>> records, KeyHash coveredTo, long bytes) {}
+    /** The records up to {@code coveredTo}, by hash. That is null if an owner has not reached the range, so nothing is known of it. */
+    record SlotPage(
+            List<PageMerge.Merged<KeyHash>> records,
+            @Nullable KeyHash coveredTo,
+            long bytes) {
+        static final SlotPage NOT_REACHED = new SlotPage(List.of(), null, 0);
+    }
+
+    /** Which owners of a row a page asks first. */
+    record OwnerChoice(int rotation, LocalDatacenter datacenter) {
+        /** Rows with the same owners give the same order, so that neighbouring slots go to the same owners and share their scans of storage. */
+        void sort(List<NodeId> owners) {
+            Collections.sort(owners);
+            Collections.rotate(owners, rotation);
+            datacenter.sortNearFirst(owners);
+        }
+    }
 
     /** So many of the first {@code n} owners of a row have to answer. */
     record ScanQuorum(int n, int r) {}
 
     private final LocalReplica local;
     private final NodeContext node;
-    private final RegisterCoordinator registers;
-    private final OwnNode own;
+    private final PageMerge.KeyReader registers;
+    private final ScanRequests requests;
     private final PeerRequest.ScanPage request;
     private final List<ScanQuorum> quorums;
-    private final long deadlineNanos;
     private final Consumer<Result<SlotPage>> done;
     private final List<NodeId> row;
-    private final List<NodeId> spare;
+    private final List<NodeId> spare = new ArrayList<>();
     // Those that have answered or still may.
     private final List<NodeId> counted = new ArrayList<>();
     private final Map<NodeId, PeerReply.PageScanned> pages = new LinkedHashMap<>();
+    private boolean hasRegisters;
     private boolean overloaded;
     private boolean firstOwnerIsDamaged;
     private boolean finished;
 
-    /** @param quorums ascending by n, so that the owners of a narrow bucket count for the wide ones too */
+    /**
+     * @param registers reads a linearizable key that the owners do not confirm
+     * @param quorums ascending by n, so that the owners of a narrow bucket count for the wide ones too
+     */
     SlotScan(
             LocalReplica local,
-            RegisterCoordinator registers,
-            LocalDatacenter datacenter,
-            OwnNode own,
+            PageMerge.KeyReader registers,
+            OwnerChoice choice,
+            ScanRequests requests,
             PeerRequest.ScanPage request,
             List<ScanQuorum> quorums,
-            long deadlineNanos,
             Consumer<Result<SlotPage>> done) {
         this.local = local;
         this.node = local.node();
         this.registers = registers;
-        this.own = own;
+        this.requests = requests;
         this.request = request;
         this.quorums = quorums;
-        this.deadlineNanos = deadlineNanos;
         this.done = done;
         this.row = node.table().owners(local.ownership().slot(request.first()));
-        this.spare = new ArrayList<>(row.stream().filter(node::reachable).toList());
-        // Every owner takes its share: reading the records limits a scan, not the network.
-        Collections.rotate(spare, node.random().nextInt(row.size()));
-        datacenter.sortNearFirst(spare);
+        for (NodeId owner : row) {
+            if (node.reachable(owner)) {
+                spare.add(owner);
+            }
+        }
+        choice.sort(spare);
     }
 
     /** Asks owners until the answers that may come meet every quorum. */
     void ask() {
         for (ScanQuorum quorum : quorums) {
             List<NodeId> owners = row.subList(0, quorum.n);
-            while (!finished && counted.stream().filter(owners::contains).count() < quorum.r) {
-                NodeId next =
-                        spare.stream().filter(owners::contains).findFirst().orElse(null);
+            while (!finished && countedAmong(owners) < quorum.r) {
+                NodeId next = spareAmong(owners);
                 if (next == null) {
                     finish(Result.failed(shortOf(quorum, owners)));
                     return;
                 }
                 spare.remove(next);
                 counted.add(next);
-                node.ask(
-                        next, own, request, node.timeUntil(deadlineNanos).dividedBy(2), reply -> answered(next, reply));
+                ask(next, OwnerWait.HALF);
             }
         }
+    }
+
+    private void ask(NodeId owner, OwnerWait patience) {
+        requests.ask(owner, new SlotQuestion(request, patience, answer -> answered(owner, answer)));
+    }
+
+    private int countedAmong(List<NodeId> owners) {
+        int count = 0;
+        for (NodeId owner : counted) {
+            count += owners.contains(owner) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private @Nullable NodeId spareAmong(List<NodeId> owners) {
+        for (NodeId owner : spare) {
+            if (owners.contains(owner)) {
+                return owner;
+            }
+        }
+        return null;
     }
 
     private Failure shortOf(ScanQuorum quorum, List<NodeId> owners) {
@@ -119,26 +154,28 @@ final class SlotScan {
                         .with("cause", "the others are slow, recovering, or have a damaged record");
     }
 
-    private void answered(NodeId owner, @Nullable PeerReply reply) {
+    private void answered(NodeId owner, PeerReply.@Nullable RangeAnswer answer) {
         if (finished) {
             return;
         }
-        if (reply instanceof PeerReply.PageScanned page && page.coveredTo().compareTo(request.first()) >= 0) {
-            pages.put(owner, page);
-        } else {
-            counted.remove(owner);
-            firstOwnerIsDamaged |=
-                    reply != null && reply.refusal() == PeerReply.Refusal.CORRUPT && owner.equals(row.get(0));
-            overloaded |= reply != null && reply.refusal() == PeerReply.Refusal.OVERLOADED;
-            if (reply != null && reply.refusal() == PeerReply.Refusal.STALE_RING && !owner.equals(node.self())) {
-                local.whole().fetchRing(owner, () -> {});
-            }
+        if (answer == PeerReply.NotReached.INSTANCE) {
+            finish(Result.of(SlotPage.NOT_REACHED));
+            return;
         }
-        ask();
+        if (answer instanceof PeerReply.PageScanned page && page.coveredTo().compareTo(request.first()) >= 0) {
+            pages.put(owner, page);
+            hasRegisters |= hasRegisters(page);
+        } else {
+            PeerReply.Refusal refusal = answer instanceof PeerReply.Refused refused ? refused.refusal() : null;
+            counted.remove(owner);
+            firstOwnerIsDamaged |= refusal == PeerReply.Refusal.CORRUPT && owner.equals(row.get(0));
+            overloaded |= refusal == PeerReply.Refusal.OVERLOADED;
+            ask();
+        }
         if (finished || pages.size() < counted.size()) {
             return;
         }
-        if (!spare.isEmpty() && pages.values().stream().anyMatch(SlotScan::hasRegisters)) {
+        if (!spare.isEmpty() && hasRegisters) {
             askTheRest();
         } else {
             merge();
@@ -146,7 +183,12 @@ final class SlotScan {
     }
 
     private static boolean hasRegisters(PeerReply.PageScanned page) {
-        return page.records().stream().anyMatch(record -> Ballots.areIn(record.object()));
+        for (KeyedObject record : page.records()) {
+            if (Ballots.areIn(record.object())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A linearizable key needs no read of its own if all owners confirm it. Most of the time is left for the reads of the others. */
@@ -154,15 +196,17 @@ final class SlotScan {
         List<NodeId> rest = List.copyOf(spare);
         spare.clear();
         counted.addAll(rest);
-        Duration patience = node.timeUntil(deadlineNanos).dividedBy(4);
-        rest.forEach(owner -> node.ask(owner, own, request, patience, reply -> answered(owner, reply)));
+        rest.forEach(owner -> ask(owner, OwnerWait.QUARTER));
     }
 
     private void merge() {
         finished = true;
-        KeyHash coveredTo = pages.values().stream()
-                .map(PeerReply.PageScanned::coveredTo)
-                .reduce(request.last(), BinaryOperator.minBy(KeyHash::compareTo));
+        KeyHash coveredTo = request.last();
+        for (PeerReply.PageScanned page : pages.values()) {
+            if (page.coveredTo().compareTo(coveredTo) < 0) {
+                coveredTo = page.coveredTo();
+            }
+        }
         PageMerge<KeyHash> merge = new PageMerge<>(local.versions(), KeyHash::compareTo, new RegisterScan(local));
         long bytes = 0;
         for (Map.Entry<NodeId, PeerReply.PageScanned> page : pages.entrySet()) {
@@ -184,7 +228,7 @@ final class SlotScan {
         long allBytes = bytes;
         merge.settle(
                 coveredTo,
-                (key, then) -> registers.getForScan(key, own, node.timeUntil(deadlineNanos), then),
+                registers,
                 settled -> done.accept(settled.match(
                         last -> Result.of(new SlotPage(merge.records(), last, allBytes)), Result::<SlotPage>failed)));
     }

@@ -2,7 +2,6 @@ package dev.quorate.server.grpc.peer;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Check;
-import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.PeerReply;
@@ -15,24 +14,21 @@ import dev.quorate.proto.peer.v1.Collect;
 import dev.quorate.proto.peer.v1.CounterCut;
 import dev.quorate.proto.peer.v1.FloorWatched;
 import dev.quorate.proto.peer.v1.KeyDigests;
-import dev.quorate.proto.peer.v1.PageScanned;
 import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.RaiseFloor;
-import dev.quorate.proto.peer.v1.ScanPage;
 import dev.quorate.proto.peer.v1.SpansVouched;
 import dev.quorate.proto.peer.v1.Vouch;
 import dev.quorate.proto.peer.v1.VouchForSpans;
 import dev.quorate.proto.peer.v1.VouchMoment;
 import dev.quorate.proto.peer.v1.Vouched;
-import dev.quorate.server.grpc.ProtoValues;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The messages of collections and scans between nodes. Decoders throw as those of {@link PeerCodec} do. */
+/** The messages of collections between nodes. Decoders throw as those of {@link PeerCodec} do. */
 final class LifecycleCodec {
     private LifecycleCodec() {}
 
@@ -147,37 +143,6 @@ final class LifecycleCodec {
         return keys;
     }
 
-    static ScanPage message(PeerRequest.ScanPage request) {
-        return ScanPage.newBuilder()
-                .setFirst(ProtoValues.wrap(request.first().toBytes()))
-                .setLast(ProtoValues.wrap(request.last().toBytes()))
-                .setRowEpoch(request.rowEpoch())
-                .setBucket(request.bucketId())
-                .setPrefix(ProtoValues.wrap(request.prefix()))
-                .setKeysOnly(request.keysOnly())
-                .setMaxKeys(request.maxKeys())
-                .build();
-    }
-
-    static PeerRequest request(ScanPage message) {
-        KeyHash first = AntiEntropyCodec.hash(message.getFirst());
-        KeyHash last = AntiEntropyCodec.hash(message.getLast());
-        Check.argument(
-                first.compareTo(last) <= 0 && message.getMaxKeys() > 0,
-                "%s keys from %s to %s",
-                message.getMaxKeys(),
-                first,
-                last);
-        return new PeerRequest.ScanPage(
-                first,
-                last,
-                message.getRowEpoch(),
-                message.getBucket(),
-                ProtoValues.copyOf(message.getPrefix()),
-                message.getKeysOnly(),
-                message.getMaxKeys());
-    }
-
     /** Returns false if the reply is none of these. */
     static boolean put(PeerReply reply, PeerAnswer.Builder answer) {
         if (reply instanceof PeerReply.Vouched vouched) {
@@ -203,12 +168,6 @@ final class LifecycleCodec {
         } else if (reply instanceof PeerReply.FloorWatched watched) {
             answer.setFloorWatched(
                     FloorWatched.newBuilder().setAbove(watched.above()).setFloor(watched.floor()));
-        } else if (reply instanceof PeerReply.PageScanned page) {
-            answer.setScanPage(PageScanned.newBuilder()
-                    .addAllRecords(page.records().stream()
-                            .map(AntiEntropyCodec::message)
-                            .toList())
-                    .setCoveredTo(ProtoValues.wrap(page.coveredTo().toBytes())));
         } else {
             return false;
         }
@@ -234,11 +193,6 @@ final class LifecycleCodec {
                         shard.getFloor(),
                         BitSet.valueOf(shard.getPositions().toByteArray())))
                 .toList());
-    }
-
-    static PeerReply reply(PageScanned message) {
-        return new PeerReply.PageScanned(
-                AntiEntropyCodec.records(message.getRecordsList()), AntiEntropyCodec.hash(message.getCoveredTo()));
     }
 
     private static VouchMoment message(Testimony.Moment moment) {

@@ -122,7 +122,9 @@ final class PeerCodec {
                     .setHandover(handover(begin.moveAttempt()))
                     .setHeld(begin.held()));
         } else if (request instanceof PeerRequest.ScanPage page) {
-            operation.setScanPage(LifecycleCodec.message(page));
+            operation.setScanPage(ScanCodec.message(page));
+        } else if (request instanceof PeerRequest.ScanSlots slots) {
+            operation.setScanSlots(ScanCodec.message(slots));
         } else if (request instanceof PeerRequest.QueryPage page) {
             operation.setQueryPage(QueryPageCodec.message(page));
         } else if (request instanceof PeerRequest.QuerySpans spans) {
@@ -201,7 +203,8 @@ final class PeerCodec {
             case COLLECT -> LifecycleCodec.request(operation.getCollect());
             case RAISE_FLOOR ->
                 new PeerRequest.RaiseFloor(operation.getRaiseFloor().getAbove());
-            case SCAN_PAGE -> LifecycleCodec.request(operation.getScanPage());
+            case SCAN_PAGE -> ScanCodec.request(operation.getScanPage());
+            case SCAN_SLOTS -> ScanCodec.request(operation.getScanSlots());
             case QUERY_SPANS -> QueryPageCodec.request(operation.getQuerySpans());
             case QUERY_PAGE -> QueryPageCodec.request(operation.getQueryPage());
             case CHANGE_PAGE -> ChangePageCodec.request(operation.getChangePage());
@@ -272,6 +275,10 @@ final class PeerCodec {
             answer.setGossipReply(message);
         } else if (reply instanceof PeerReply.Refused refused) {
             answer.setRefused(refusal(refused.refusal()));
+        } else if (reply instanceof PeerReply.PageScanned page) {
+            answer.setScanPage(ScanCodec.message(page));
+        } else if (reply instanceof PeerReply.SlotsScanned slots) {
+            answer.setSlotsScanned(ScanCodec.message(slots));
         } else if (reply instanceof PeerReply.RootsCompared roots) {
             answer.setRootsCompared(AntiEntropyCodec.message(roots));
         } else if (reply instanceof PeerReply.LeavesCompared leaves) {
@@ -302,7 +309,8 @@ final class PeerCodec {
                 new PeerReply.FloorWatched(
                         answer.getFloorWatched().getAbove(),
                         answer.getFloorWatched().getFloor());
-            case SCAN_PAGE -> LifecycleCodec.reply(answer.getScanPage());
+            case SCAN_PAGE -> ScanCodec.reply(answer.getScanPage());
+            case SLOTS_SCANNED -> ScanCodec.reply(answer.getSlotsScanned());
             case GROUP_SUMMARIZED -> QueryPageCodec.reply(answer.getGroupSummarized());
             case GROUP_LISTED -> QueryPageCodec.reply(answer.getGroupListed());
             case CHANGES_LISTED -> ChangePageCodec.reply(answer.getChangesListed());

@@ -174,6 +174,24 @@ class PeerCodecLawTest {
     }
 
     @Test
+    void refusesAScanOfNoRangesOrOfRangesOutOfOrder() {
+        PeerRequest.ScanRange low = new PeerRequest.ScanRange(new KeyHash(1, 0), new KeyHash(2, 0), 1);
+        PeerRequest.ScanRange touching = new PeerRequest.ScanRange(low.last(), new KeyHash(3, 0), 1);
+        PeerRequest.ScanRange reversed = new PeerRequest.ScanRange(low.last(), low.first(), 1);
+        List<PeerRequest.ScanRange> tooMany = new ArrayList<>();
+        for (int high = 0; high <= PeerRequest.ScanSlots.MAX_RANGES; high++) {
+            tooMany.add(new PeerRequest.ScanRange(new KeyHash(high, 0), new KeyHash(high, 1), 1));
+        }
+        for (List<PeerRequest.ScanRange> ranges :
+                List.of(List.<PeerRequest.ScanRange>of(), List.of(low, touching), List.of(reversed), tooMany)) {
+            PeerOperation operation = PeerOperation.newBuilder()
+                    .setScanSlots(ScanCodec.message(new PeerRequest.ScanSlots(ranges, 1, Bytes.EMPTY, false, 1)))
+                    .build();
+            assertThatThrownBy(() -> request(operation)).isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @Test
     void damagedBytesCauseOnlyExpectedExceptions() {
         forEachSeed(2000, seed -> {
             Random random = new Random(seed);
@@ -187,6 +205,33 @@ class PeerCodecLawTest {
                 assertThat(named).isNotNull();
             }
         });
+    }
+
+    private static PeerRequest anyScan(Random random, KeyHash first, KeyHash last) {
+        PeerRequest.ScanPage page = new PeerRequest.ScanPage(
+                first,
+                last,
+                random.nextInt(100),
+                random.nextInt(5),
+                anyBytes(random, 0, 9),
+                random.nextBoolean(),
+                1 + random.nextInt(1000));
+        PeerRequest.ScanRange next = new PeerRequest.ScanRange(last.next(), KeyHash.HIGHEST, random.nextInt(100));
+        return random.nextBoolean() ? page : page.over(List.of(page.range(), next));
+    }
+
+    private static PeerReply anyScanned(Random random) {
+        PeerReply.PageScanned page = new PeerReply.PageScanned(
+                List.of(new KeyedObject(anyKey(random), anyObject(random), random.nextInt(3))),
+                new KeyHash(random.nextLong(), random.nextLong()));
+        PeerReply.Refusal[] refusals = PeerReply.Refusal.values();
+        return random.nextBoolean()
+                ? page
+                : new PeerReply.SlotsScanned(List.of(
+                        page,
+                        new PeerReply.Refused(refusals[random.nextInt(refusals.length)]),
+                        new PeerReply.PageScanned(List.of(), KeyHash.LOWEST),
+                        PeerReply.NotReached.INSTANCE));
     }
 
     private static PeerRequest request(PeerOperation operation) {
@@ -347,15 +392,7 @@ class PeerCodecLawTest {
             case 1 -> new PeerRequest.Collect(keys);
             case 2 -> new PeerRequest.RaiseFloor(random.nextLong());
             case 3 -> new PeerRequest.ReportMove(new MoveReport.FloorWanted(random.nextInt(1000)));
-            case 4 ->
-                new PeerRequest.ScanPage(
-                        first,
-                        last,
-                        random.nextInt(100),
-                        random.nextInt(5),
-                        anyBytes(random, 0, 9),
-                        random.nextBoolean(),
-                        1 + random.nextInt(1000));
+            case 4 -> anyScan(random, first, last);
             case 5 ->
                 random.nextBoolean()
                         ? new PeerRequest.QuerySpans(
@@ -414,10 +451,7 @@ class PeerCodecLawTest {
                         List.of(new PeerReply.EmptySpans(testimony.moment(), random.nextLong(), testimony.holding())));
             case 0 -> new PeerReply.Vouched(List.of(testimony), random.nextLong(), random.nextInt(100), List.of(2, 7));
             case 1 -> new PeerReply.FloorWatched(random.nextLong(), random.nextLong());
-            case 2 ->
-                new PeerReply.PageScanned(
-                        List.of(new KeyedObject(anyKey(random), anyObject(random), random.nextInt(3))),
-                        new KeyHash(random.nextLong(), random.nextLong()));
+            case 2 -> anyScanned(random);
             case 3 ->
                 new PeerReply.Pong(
                         random.nextBoolean() ? PeerReply.Pong.NO_DELAY : 1000L * random.nextInt(1_000_000),
