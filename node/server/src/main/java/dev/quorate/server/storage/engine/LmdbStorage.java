@@ -105,6 +105,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     // Of the loop.
     private final LogAppender appender;
     private final MemoryTables memory;
+    private final Metrics.Counter unlistedReads;
     private long checkpointLsn;
     private long frozenUpToLsn;
     // Set once closed or failed: why nothing is served any more.
@@ -125,6 +126,9 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         this.memory = memory;
         this.checkpointLsn = shared.flushedLsn();
         metrics.gauge("storage_memory_table_bytes", "Data in memory tables", memory::bytes);
+        this.unlistedReads = metrics.counter(
+                "storage_memory_table_unlisted_reads_total",
+                "Reads of a memory table that has no list of the scanned bucket");
         shared.loops.add(this);
     }
 
@@ -351,7 +355,8 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             return CompletableFuture.completedFuture(new Page(List.of(), null));
         }
         if (shared.reads.onLoop()) {
-            return reads.scanNow(scan).thenApply(found -> ScanMerge.page(memory.newestFirst(), scan, found));
+            return reads.scanNow(scan)
+                    .thenApply(found -> ScanMerge.page(memory.newestFirst(), scan, found, unlistedReads));
         }
         // Pinned first: a table that is flushed and dropped during the read may be newer than what the reader saw.
         List<MemoryTable> pinned = memory.newestFirst();
@@ -363,7 +368,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                     newestFirst.add(each);
                 }
             }
-            return ScanMerge.page(newestFirst, scan, found);
+            return ScanMerge.page(newestFirst, scan, found, unlistedReads);
         });
         return page.whenComplete((merged, failure) -> pinned.forEach(memory::unpin));
     }

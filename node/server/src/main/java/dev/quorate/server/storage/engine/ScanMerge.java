@@ -1,6 +1,7 @@
 package dev.quorate.server.storage.engine;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Storage.Page;
@@ -42,31 +43,92 @@ final class ScanMerge {
         }
     }
 
+    /** The keys that one memory table adds to the scan, and what it holds under any key. */
+    private interface MemorySource {
+        @Nullable
+        Bytes nextKey();
+
+        /** Null if the table knows nothing of the key, which is not behind {@link #nextKey}. Moves beyond it. */
+        @Nullable
+        TableMutation take(Bytes key);
+    }
+
+    private record WholeTable(Peeking<TableMutation> changes) implements MemorySource {
+        @Override
+        public @Nullable Bytes nextKey() {
+            @Nullable TableMutation change = changes.head();
+            return change == null ? null : change.key();
+        }
+
+        @Override
+        public @Nullable TableMutation take(Bytes key) {
+            @Nullable TableMutation change = changes.head();
+            if (change == null || !change.key().equals(key)) {
+                return null;
+            }
+            changes.advance();
+            return change;
+        }
+    }
+
+    private record ListedTable(MemoryTable table, Peeking<Bytes> hashes) implements MemorySource {
+        @Override
+        public @Nullable Bytes nextKey() {
+            return hashes.head();
+        }
+
+        @Override
+        public @Nullable TableMutation take(Bytes key) {
+            if (key.equals(hashes.head())) {
+                hashes.advance();
+            }
+            // Also for a key that is not listed here: a deletion marker names no bucket.
+            return table.get(Table.DATA, key);
+        }
+    }
+
     private final Table table;
     private final boolean descending;
-    private final List<Peeking<TableMutation>> newestFirst;
+    private final List<MemorySource> newestFirst;
     private final Peeking<Entry> onDisk;
 
-    private ScanMerge(TableScan scan, List<Peeking<TableMutation>> newestFirst, Peeking<Entry> onDisk) {
+    private ScanMerge(TableScan scan, List<MemorySource> newestFirst, Peeking<Entry> onDisk) {
         this.table = scan.table();
         this.descending = scan.descending();
         this.newestFirst = newestFirst;
         this.onDisk = onDisk;
     }
 
-    /** The range is not empty. If the scan names buckets, the records of other buckets in the memory tables are skipped. */
-    static Page page(List<MemoryTable> newestFirst, TableScan scan, LmdbReader.Found found) {
-        Table table = scan.table();
-        List<Peeking<TableMutation>> inMemory = new ArrayList<>(newestFirst.size());
+    /**
+     * The range is not empty. If the scan names buckets, the records of other buckets in the memory tables are skipped.
+     *
+     * @param unlisted counts the memory tables that a scan of buckets reads whole
+     */
+    static Page page(List<MemoryTable> newestFirst, TableScan scan, LmdbReader.Found found, Metrics.Counter unlisted) {
+        List<MemorySource> inMemory = new ArrayList<>(newestFirst.size());
         for (MemoryTable each : newestFirst) {
             // What LMDB has from a table already must not be added to it again.
-            if (!table.combining() || each.lastLsn() > found.checkpoint()) {
-                inMemory.add(new Peeking<>(
-                        scan.descending() ? each.descending(table, scan.range()) : each.range(table, scan.range())));
+            if (!scan.table().combining() || each.lastLsn() > found.checkpoint()) {
+                inMemory.add(sourceOf(each, scan, unlisted));
             }
         }
         return new ScanMerge(scan, inMemory, new Peeking<>(found.entries().iterator()))
                 .page(scan.bucketIds(), scan.budget(), found.coveredTo());
+    }
+
+    private static MemorySource sourceOf(MemoryTable memory, TableScan scan, Metrics.Counter unlisted) {
+        @Nullable Set<Integer> bucketIds = scan.bucketIds();
+        if (bucketIds != null) {
+            @Nullable Iterator<Bytes> listed = memory.listed(bucketIds, scan.range());
+            if (listed != null) {
+                return new ListedTable(memory, new Peeking<>(listed));
+            }
+            unlisted.increment();
+        }
+        return new WholeTable(new Peeking<>(
+                scan.descending()
+                        ? memory.descending(scan.table(), scan.range())
+                        : memory.range(scan.table(), scan.range())));
     }
 
     private Page page(@Nullable Set<Integer> bucketIds, ScanBudget budget, @Nullable Bytes coveredTo) {
@@ -108,10 +170,10 @@ final class ScanMerge {
     private @Nullable Bytes nextKey() {
         @Nullable Entry entry = onDisk.head();
         @Nullable Bytes first = entry == null ? null : entry.key();
-        for (Peeking<TableMutation> each : newestFirst) {
-            @Nullable TableMutation change = each.head();
-            if (change != null && (first == null || isBefore(change.key(), first))) {
-                first = change.key();
+        for (MemorySource each : newestFirst) {
+            @Nullable Bytes key = each.nextKey();
+            if (key != null && (first == null || isBefore(key, first))) {
+                first = key;
             }
         }
         return first;
@@ -126,15 +188,14 @@ final class ScanMerge {
             onDisk.advance();
         }
         for (int age = newestFirst.size() - 1; age >= 0; age--) {
-            @Nullable TableMutation change = newestFirst.get(age).head();
-            if (change != null && change.key().equals(key)) {
+            @Nullable TableMutation change = newestFirst.get(age).take(key);
+            if (change != null) {
                 Bytes newer = change.value();
                 if (!table.combining()) {
                     value = newer;
                 } else if (newer != null) {
                     value = LeafDelta.combine(value, newer);
                 }
-                newestFirst.get(age).advance();
             }
         }
         return value;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class MemoryTable {
     private final List<NewestChanges> tables;
     // Of combining tables only the sum is kept: at most one entry per leaf, whatever is written.
     private final LeafSums leaves = new LeafSums();
+    private final BucketKeys bucketKeys = new BucketKeys();
     private long bytes;
     private long writtenBytes;
     private long lastLsn;
@@ -48,6 +50,7 @@ public final class MemoryTable {
     void beginAgain() {
         tables.forEach(NewestChanges::clear);
         leaves.clear();
+        bucketKeys.clear();
         bytes = 0;
         writtenBytes = 0;
         lastLsn = 0;
@@ -88,6 +91,9 @@ public final class MemoryTable {
                 long before = newest.bytes();
                 newest.put(change);
                 bytes += newest.bytes() - before;
+                if (change.table() == Table.DATA && value != null) {
+                    bucketKeys.add(change.key(), value);
+                }
             }
             writtenBytes += payloadBytes(change);
         }
@@ -132,6 +138,16 @@ public final class MemoryTable {
         return tables.get(table.ordinal()).range(range, true, frozen);
     }
 
+    /**
+     * The hashes in the range under which this table has received records of these buckets, ascending. Only {@link #get} tells what they hold now. While the
+     * table is not frozen, the iterator is good until the next change.
+     *
+     * @return null unless the table has complete lists of all these buckets; the caller then reads its {@link #range}
+     */
+    public @Nullable Iterator<Bytes> listed(Set<Integer> bucketIds, KeyRange range) {
+        return bucketKeys.listed(bucketIds, range);
+    }
+
     /** The changes of {@link Table#DATA}, whose keys are hashes. Call when the table is frozen. */
     public RunCursor records() {
         return tables.get(Table.DATA.ordinal()).byHash();
@@ -143,7 +159,7 @@ public final class MemoryTable {
 
     /** On the heap, with overhead, without the leaves: these are bounded. */
     public long bytes() {
-        return bytes;
+        return bytes + bucketKeys.bytes();
     }
 
     /** All that was ever applied, also what was overwritten since: roughly what the log holds for this table. */

@@ -298,7 +298,10 @@ final class CrashWorld implements AutoCloseable {
             Map<Bytes, Bytes> entries = new TreeMap<>();
             LmdbReader.Found onDisk = reader.scan(table, KeyRange.ALL, EVERYTHING);
             for (Entry entry : ScanMerge.page(
-                            List.of(active), TableScan.ascending(table, KeyRange.ALL, EVERYTHING), onDisk)
+                            List.of(active),
+                            TableScan.ascending(table, KeyRange.ALL, EVERYTHING),
+                            onDisk,
+                            unlisted -> {})
                     .entries()) {
                 entries.put(entry.key(), entry.value());
             }

@@ -133,7 +133,7 @@ class OrderTableStorageTest {
                 try {
                     checkPages(new KeyRange(key(first), key(end)), descending, expected, range -> {
                         TableScan scan = new TableScan(Table.ORDER, null, range, descending, budget);
-                        return ScanMerge.page(List.of(memory), scan, reader.scan(scan));
+                        return ScanMerge.page(List.of(memory), scan, reader.scan(scan), unlisted -> {});
                     });
                 } finally {
                     flip(position, bit);
