@@ -156,16 +156,12 @@ final class MergingWorld extends LifecycleWorld {
     }
 
     List<ClientScan.ScannedKey> scan(ClientScan.Detail detail) {
+        return scan(detail, KeyHash.LOWEST, KeyHash.HIGHEST);
+    }
+
+    List<ClientScan.ScannedKey> scan(ClientScan.Detail detail, KeyHash first, KeyHash last) {
         ClientScan scan = new ClientScan(
-                TYPED,
-                Bytes.EMPTY,
-                detail,
-                KeyHash.LOWEST,
-                KeyHash.HIGHEST,
-                10,
-                Bytes.EMPTY,
-                Consistency.ALL,
-                OptionalInt.empty());
+                TYPED, Bytes.EMPTY, detail, first, last, 10, Bytes.EMPTY, Consistency.ALL, OptionalInt.empty());
         var page = cluster.node(d).core().router().scan(scan, null).toCompletableFuture();
         cluster.pass(Duration.ofMillis(100));
         assertThat(page).isCompleted();

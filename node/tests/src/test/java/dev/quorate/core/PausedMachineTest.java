@@ -282,8 +282,19 @@ class PausedMachineTest {
         world.wrote(world.a, world.writing("v", LIFE));
         world.cluster.node(world.d).pauseMachine(PAUSE);
 
-        assertThatThrownBy(() -> world.scan(detail)).hasMessageContaining("its time was behind");
+        // The owners answer for a single range at once, so the page is complete before the poll has ended.
+        assertThatThrownBy(() -> world.scan(detail, world.hash(), world.hash()))
+                .hasMessageContaining("its time was behind");
         assertThat(world.scan(detail)).isEmpty();
+    }
+
+    @Test
+    void norDoesAPageWhoseLastOwnersAnswerAfterThePoll() {
+        start(BucketType.LATEST);
+        world.wrote(world.a, world.writing("v", LIFE));
+        world.cluster.node(world.d).pauseMachine(PAUSE);
+
+        assertThat(world.scan(ClientScan.Detail.KEY)).isEmpty();
     }
 
     @Test

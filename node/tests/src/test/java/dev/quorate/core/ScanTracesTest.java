@@ -62,7 +62,17 @@ class ScanTracesTest {
     private void start(int nodes, int log2Slots, int level, boolean linearizable) {
         cluster = new ManualCluster(
                 RingState.of(SlotAllocator.initial(CoreNode.members(nodes), 3, log2Slots), List.of(), level));
-        Bucket plain = new Bucket(SCANNED, SCANNED_ID, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN, Mode.STRICT, Mode.STRICT, Bucket.Repair.ASYNC, Bytes.EMPTY);
+        Bucket plain = new Bucket(
+                SCANNED,
+                SCANNED_ID,
+                3,
+                2,
+                2,
+                Bucket.BlindWrites.OVERWRITE_SEEN,
+                Mode.STRICT,
+                Mode.STRICT,
+                Bucket.Repair.ASYNC,
+                Bytes.EMPTY);
         Bucket scanned = linearizable ? plain.withType(BucketType.LINEARIZABLE, 1) : plain;
         BucketCatalog present = cluster.committedRing()
                 .buckets()

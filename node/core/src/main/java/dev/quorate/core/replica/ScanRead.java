@@ -198,7 +198,7 @@ final class ScanRead {
         for (Storage.Entry entry : entries) {
             // A page may end with a record of any size, which then goes alone.
             if (matched > 0
-                    && (records.size() >= request.maxKeys()
+                    && (matched >= request.maxKeys()
                             || matchedBytes + entry.value().length() > ScanPages.PAGE_BYTES)) {
                 full = true;
                 return true;
@@ -255,7 +255,8 @@ final class ScanRead {
     }
 
     private boolean mayGoOn() {
-        boolean hasRoom = !full && matched < maxRecords && matchedBytes < ScanPages.PAGE_BYTES;
+        boolean hasRoom =
+                !full && matched < Math.min(request.maxKeys(), maxRecords) && matchedBytes < ScanPages.PAGE_BYTES;
         boolean mayRead = work < maxRecords
                 || work < MOST_READ
                         && throttle.backlog(BackgroundActivity.SCAN_READ).isZero();
