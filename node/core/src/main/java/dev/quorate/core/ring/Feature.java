@@ -16,6 +16,8 @@ public enum Feature {
     SPAN_SUMMARIES(12),
     /** A waiting call of a feed asks the members to wake it, and does not poll. */
     WAKE_UPS(12),
+    /** A step of a scan sends each owner one request for all its slots. */
+    SCANS_BY_OWNER(12),
     /** A counter keeps the number of a put apart from its increments. */
     COUNTER_BASES(12),
     /** A transaction locks its keys before it has a record, and is answered when that is chosen. */
