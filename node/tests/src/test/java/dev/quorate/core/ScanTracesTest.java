@@ -32,6 +32,7 @@ import dev.quorate.simulation.world.SimMessage;
 import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -186,6 +187,16 @@ class ScanTracesTest {
         assertThat(scan(SCANNED, "")).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(requests.values()).hasSizeGreaterThan(20).allMatch(count -> count <= 4);
         assertThat(count("scan_requests_total")).isLessThanOrEqualTo(4 * 30);
+    }
+
+    @Test
+    @Tag("full")
+    void tombstonesLimitAStepAsKeysDo() {
+        start(30, 10);
+        write(SCANNED, write(SCANNED, keys("k", 8_000), "v"), null);
+
+        assertThat(scan(SCANNED, "")).isEmpty();
+        assertThat(Collections.max(requests.values())).as("steps").isGreaterThan(4);
     }
 
     @Test

@@ -308,7 +308,13 @@ public final class ScanCoordinator {
             int predictable = Math.max(fittingSlots, WIDENING * slots.size());
             int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), predictable));
             if (byOwner) {
-                return Math.min(needed, PeerRequest.ScanSlots.MAX_RANGES);
+                // Ended records show no key and have no bytes, but a step holds and merges them all.
+                int received = slots.stream()
+                        .mapToInt(slot -> slot.match(SlotPage::received, failure -> 0))
+                        .sum();
+                int forRecords =
+                        Math.max(LARGE_SLOTS_AT_ONCE, RECORDS_OF_SMALL_SLOTS * slots.size() / Math.max(1, received));
+                return Math.min(Math.min(needed, forRecords), PeerRequest.ScanSlots.MAX_RANGES);
             }
             return needed <= LARGE_SLOTS_AT_ONCE
                     ? needed

@@ -28,12 +28,17 @@ import org.jspecify.annotations.Nullable;
  * they keep an owner that missed a delete from showing the value. Confined to the event loop.
  */
 final class SlotScan {
-    /** The records up to {@code coveredTo}, by hash. That is null if an owner has not reached the range, so nothing is known of it. */
+    /**
+     * The records up to {@code coveredTo}, by hash. That is null if an owner has not reached the range, so nothing is known of it.
+     *
+     * @param received the most records that an owner has sent, ended ones too
+     */
     record SlotPage(
             List<PageMerge.Merged<KeyHash>> records,
             @Nullable KeyHash coveredTo,
-            long bytes) {
-        static final SlotPage NOT_REACHED = new SlotPage(List.of(), null, 0);
+            long bytes,
+            int received) {
+        static final SlotPage NOT_REACHED = new SlotPage(List.of(), null, 0, 0);
     }
 
     /** Which owners of a row a page asks first. */
@@ -226,11 +231,16 @@ final class SlotScan {
             }
         }
         long allBytes = bytes;
+        int received = pages.values().stream()
+                .mapToInt(page -> page.records().size())
+                .max()
+                .orElse(0);
         merge.settle(
                 coveredTo,
                 registers,
                 settled -> done.accept(settled.match(
-                        last -> Result.of(new SlotPage(merge.records(), last, allBytes)), Result::<SlotPage>failed)));
+                        last -> Result.of(new SlotPage(merge.records(), last, allBytes, received)),
+                        Result::<SlotPage>failed)));
     }
 
     private void finish(Result<SlotPage> result) {
