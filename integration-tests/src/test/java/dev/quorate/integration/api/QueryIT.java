@@ -88,8 +88,9 @@ final class QueryIT {
             System.out.printf(
                     "QueryIT: passed %d tombstones twice in %.1f s and %.0f pages%n",
                     TOMBSTONES, (System.nanoTime() - beganNanos) / 1e9, cluster.sum("query_pages_total") - pagesBefore);
-            assertThat(cluster.sum("query_entries_read_total") - readBefore).isGreaterThanOrEqualTo(2.0 * TOMBSTONES);
-            assertThat(cluster.sum("query_pages_total") - pagesBefore).isGreaterThan(2.0 * TOMBSTONES / 10_000);
+            assertThat(cluster.sum("query_entries_read_total") - readBefore)
+                    .as("entries that summaries have not passed")
+                    .isLessThan(TOMBSTONES / 10.0);
         }
     }
 

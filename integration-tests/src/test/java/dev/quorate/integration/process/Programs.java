@@ -3,6 +3,7 @@ package dev.quorate.integration.process;
 import dev.quorate.testing.Patience;
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,11 +89,7 @@ public final class Programs {
     }
 
     public static List<String> server(String classPath, String main, List<String> moreFlags, String... arguments) {
-        List<String> flags = new ArrayList<>(List.of(
-                "-Xmx160m",
-                "-XX:MaxDirectMemorySize=160m",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
+        List<String> flags = new ArrayList<>(List.of("-Xmx160m", "-XX:MaxDirectMemorySize=160m"));
         flags.addAll(BRIEF_NODE);
         flags.addAll(moreFlags);
         return java(classPath, main, "ch.qos.logback.classic.spi.LogbackServiceProvider", flags, arguments);
@@ -119,6 +116,10 @@ public final class Programs {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xshare:auto"));
+        // Those of the tests' own JVM. All programs need the same ones, since they share an archive of classes.
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(flag -> flag.matches("--(add-opens|enable-native-access|sun-misc-unsafe-memory-access)=.*"))
+                .forEach(command::add);
         command.addAll(QUICK_START);
         command.addAll(flags);
         command.addAll(List.of("-Dslf4j.provider=" + logging, "-Dslf4j.internal.verbosity=WARN"));
