@@ -85,6 +85,8 @@ public final class PeerCalls {
         // The length of the timeout, and how often it may begin again.
         Duration period = Duration.ZERO;
         long renewalsLeft;
+        // Only the waiter of an offer expects two answers.
+        boolean takesTwoAnswers;
 
         Pending(long id, Waiter waiter, NodeId peer) {
             super(id);
@@ -339,6 +341,7 @@ public final class PeerCalls {
         }
         long id = ++nextOperationId;
         Pending call = new Pending(id, waiter, peer);
+        call.takesTwoAnswers = request instanceof PeerRequest.Offer;
         pending.add(call);
         call.connection = deferred
                 ? transport.sendDeferred(peer, id, request, timeout)
@@ -400,7 +403,7 @@ public final class PeerCalls {
             health.heard(health.peer(peer));
             return;
         }
-        if (reply.isLast()) {
+        if (reply.isLast() || !call.takesTwoAnswers) {
             pending.remove(call);
             call.timeout.cancel();
             health.answered(call.known, operationId, reply);

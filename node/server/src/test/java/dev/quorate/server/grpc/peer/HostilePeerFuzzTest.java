@@ -17,6 +17,7 @@ import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.server.grpc.wire.Encodings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,21 @@ class HostilePeerFuzzTest {
     @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aProposerPausesIfItsNodeRefusesTheRingOfTheVoters() {
         talk(377);
+    }
+
+    @Test
+    void theFirstAnswerToAnOfferEndsAnyOtherCall() {
+        ManualCluster cluster = new ManualCluster(3, 3, Bucket.BlindWrites.SIBLING);
+        NodeId hostile = new NodeId(2);
+        var peers = cluster.node(VICTIM).core().router().peers();
+        List<Object> ends = new ArrayList<>();
+        peers.call(hostile, PeerRequest.CountLocks.ONLY, Duration.ofSeconds(1), ends::add, ends::add);
+        for (int id = 1; id < 2000; id++) {
+            peers.onReply(hostile, cluster.connection(VICTIM, hostile), id, PeerReply.Offered.TAKEN);
+        }
+        cluster.pass(Duration.ofSeconds(2));
+
+        assertThat(ends).containsExactly(PeerReply.Offered.TAKEN);
     }
 
     private static void talk(long seed) {
