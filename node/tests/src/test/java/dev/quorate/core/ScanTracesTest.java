@@ -43,6 +43,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Orders of events for scans that ask each owner once for all its slots (Q13), and the requests that they take. */
 class ScanTracesTest {
@@ -270,6 +272,24 @@ class ScanTracesTest {
         cluster.node(3).disconnect();
 
         assertThat(scan(SCANNED, "")).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    /** Its storage answers before the next owner is asked. Each page begins with another owner. */
+    @ParameterizedTest
+    @ValueSource(ints = {Feature.OLDEST_LEVEL, Feature.LATEST_LEVEL})
+    void aCoordinatorThatHasMissedAWriteIsNoQuorumByItself(int level) {
+        start(3, 3, level, false);
+        cluster.hold(message -> message.to().equals(FIRST)
+                && (message.request() instanceof PeerRequest.Replicate
+                        || message.request() instanceof PeerRequest.Offer));
+        ClientWrite put = ManualCluster.put("missed", "v", Bytes.EMPTY);
+        var written = cluster.write(SECOND, put);
+        cluster.pass(Duration.ofMillis(500));
+        assertThat(written.getNow(null)).isInstanceOf(Result.Answered.class);
+
+        for (int page = 0; page < 20; page++) {
+            assertThat(scan(Bucket.DEFAULT_NAME, "")).containsExactly("missed");
+        }
     }
 
     @Test

@@ -99,8 +99,9 @@ final class SlotScan {
         choice.sort(spare);
     }
 
-    /** Asks owners until the answers that may come meet every quorum. */
+    /** Asks owners until the answers that may come meet every quorum. All are counted before any is asked, since this node may answer at once. */
     void ask() {
+        List<NodeId> chosen = new ArrayList<>();
         for (ScanQuorum quorum : quorums) {
             List<NodeId> owners = row.subList(0, quorum.n);
             while (!finished && countedAmong(owners) < quorum.r) {
@@ -111,9 +112,10 @@ final class SlotScan {
                 }
                 spare.remove(next);
                 counted.add(next);
-                ask(next, OwnerWait.HALF);
+                chosen.add(next);
             }
         }
+        chosen.forEach(owner -> ask(owner, OwnerWait.HALF));
     }
 
     private void ask(NodeId owner, OwnerWait patience) {
