@@ -14,8 +14,8 @@ final class ChangesCall extends PageCall<ChangesResponse> {
     ChangesCall(Engine engine, ChangesRequest request, boolean first, long startNanos, long deadlineNanos) {
         super(engine, request.getBucket(), request, startNanos, deadlineNanos);
         this.first = first;
-        attempts.allowWait(TimeUnit.SECONDS.toNanos(request.getWait().getSeconds())
-                + request.getWait().getNanos());
+        var wait = request.getWait();
+        attempts.allowWait(TimeUnit.SECONDS.toNanos(wait.getSeconds()) + wait.getNanos());
     }
 
     @Override

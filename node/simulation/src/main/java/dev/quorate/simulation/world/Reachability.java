@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Records when each node last could not count on each other one, because of a fault of that node or of the paths between them. The checkers excuse a weaker
- * result only if this shows its cause. It is updated around every step of a fault, and whenever it is asked.
+ * result only if this shows its cause. It is updated around every step of a fault, when a write goes to a fallback, and whenever it is asked.
  */
 public final class Reachability {
     private final SimWorld world;

@@ -5,6 +5,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.storage.Table;
@@ -101,6 +102,10 @@ public final class SimCluster implements FaultyPaths.Host {
 
     @Override
     public void sent(SimMessage message) {
+        // After a fault, a node may hold a peer for unreachable only from a timeout to its next answer.
+        if (message.isRequest() && message.request() instanceof PeerRequest.Replicate copy && copy.hintFor() != null) {
+            reachability.update();
+        }
         observer().carried(message);
     }
 
