@@ -29,7 +29,7 @@ class TransactionPauseTest {
 
     @Test
     void aWriteWaitsWithoutALockUntilItsPauseIsEnded() {
-        LockCensus before = backup.pause(ID, ClientPause.LONGEST);
+        LockCensus before = backup.pause(ID, ClientPause.MAX_DURATION);
         var transfer = world.commit(D, "t", TRANSFER);
         backup.pause(ID + 1, Duration.ZERO);
         backup.count();
@@ -42,7 +42,7 @@ class TransactionPauseTest {
 
     @Test
     void plainCallsAtomicReadsAndChecksPass() {
-        backup.pause(ID, ClientPause.LONGEST);
+        backup.pause(ID, ClientPause.MAX_DURATION);
         var crowd = IntStream.range(0, 300)
                 .mapToObj(id -> world.send(D, "t" + id, ConsensusWorld.TIMEOUT, TRANSFER))
                 .toList();
@@ -55,10 +55,10 @@ class TransactionPauseTest {
 
     @Test
     void aPauseThatNobodyEndsLapsesAndCannotBeRenewedBeyondTheLimit() {
-        backup.pause(ID, ClientPause.LONGEST);
+        backup.pause(ID, ClientPause.MAX_DURATION);
         var transfer = world.send(D, "t", ConsensusWorld.TIMEOUT, TRANSFER);
-        world.nodes.pass(ClientPause.LONGEST.minusSeconds(1));
-        backup.pause(ID + 1, ClientPause.LONGEST);
+        world.nodes.pass(ClientPause.MAX_DURATION.minusSeconds(1));
+        backup.pause(ID + 1, ClientPause.MAX_DURATION);
         assertThat(transfer).isNotDone();
 
         world.nodes.pass(Duration.ofSeconds(2));
@@ -67,7 +67,7 @@ class TransactionPauseTest {
 
     @Test
     void aWriteIsRefusedShortlyBeforeItsDeadline() {
-        backup.pause(ID, ClientPause.LONGEST);
+        backup.pause(ID, ClientPause.MAX_DURATION);
         var transfer = world.send(D, "t", Duration.ofSeconds(2), TRANSFER);
         world.nodes.pass(Duration.ofMillis(1700));
         assertThat(transfer).isNotDone();
@@ -82,7 +82,7 @@ class TransactionPauseTest {
     void theCountsWaitForTransactionsUnderWay() {
         Runnable decide = world.park(D, Decide.class);
         world.start(D, "t", TRANSFER);
-        var counts = world.afterAMoment(backup.send(ID, ClientPause.LONGEST));
+        var counts = world.afterAMoment(backup.send(ID, ClientPause.MAX_DURATION));
         assertThat(counts).isNotDone();
 
         decide.run();
@@ -111,7 +111,7 @@ class TransactionPauseTest {
                                 .mapToObj(key -> key == 0 ? increment("x", 1) : put(id + "-" + key, "1"))
                                 .toArray(KeyAction[]::new)));
         var transfer = world.commit(D, "t", TRANSFER);
-        var counts = world.afterAMoment(backup.send(ID, ClientPause.LONGEST));
+        var counts = world.afterAMoment(backup.send(ID, ClientPause.MAX_DURATION));
         decide.run();
         world.nodes.pass(Duration.ofSeconds(2));
 

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record ClientPause(
         List<String> buckets, List<LockCensus> since, List<NodeId> unread, long pauseId, Duration duration) {
-    public static final Duration LONGEST = Duration.ofSeconds(8);
+    public static final Duration MAX_DURATION = Duration.ofSeconds(8);
 
     /** One for the scans, and one for the last pass over the feeds. */
     public static final int MAX_SINCE = 2;

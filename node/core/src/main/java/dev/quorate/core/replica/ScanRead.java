@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScanRead {
     /** Records that are read even for a small page, since most may not match. The loop reads its sockets after so many. */
-    private static final int FEWEST_READ = 128;
+    private static final int MIN_RECORDS_READ = 128;
 
     /** While few records match and the throttle has no backlog, the reading goes on up to so many. */
-    private static final int MOST_READ = 2048;
+    private static final int MAX_RECORDS_READ = 2048;
 
     /** Towards those two limits, a record counts once more for so many bytes. */
-    private static final int BYTES_OF_A_RECORD = ScanPages.PAGE_BYTES / FEWEST_READ;
+    private static final int BYTES_OF_A_RECORD = ScanPages.PAGE_BYTES / MIN_RECORDS_READ;
 
     /** Each scan of storage may wait for the disk, and the answer has to reach its coordinator before the timeout. */
     private static final Duration MAX_TIME = Duration.ofMillis(50);
@@ -89,7 +89,7 @@ final class ScanRead {
         this.ranges = request.ranges();
         this.onRead = onRead;
         this.answer = answer;
-        this.maxRecords = Math.max(FEWEST_READ, Math.min(request.maxKeys(), ClientScan.MAX_PAGE_SIZE));
+        this.maxRecords = Math.max(MIN_RECORDS_READ, Math.min(request.maxKeys(), ClientScan.MAX_PAGE_SIZE));
         this.endNanos = node.clock().nanos() + Math.min(MAX_TIME.toNanos(), timeout.toNanos() / 4);
     }
 
@@ -258,14 +258,14 @@ final class ScanRead {
         boolean hasRoom =
                 !full && matched < Math.min(request.maxKeys(), maxRecords) && matchedBytes < ScanPages.PAGE_BYTES;
         boolean mayRead = work < maxRecords
-                || work < MOST_READ
+                || work < MAX_RECORDS_READ
                         && throttle.backlog(BackgroundActivity.SCAN_READ).isZero();
         return hasRoom && mayRead && !node.timeUntil(endNanos).isZero();
     }
 
     /** Storage often answers at once, so a plain call would nest as deeply as there are ranges. */
     private void goOn() {
-        if (work - workAtLastPause < FEWEST_READ) {
+        if (work - workAtLastPause < MIN_RECORDS_READ) {
             node.loop().execute(this::readOn);
         } else {
             workAtLastPause = work;

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers the calls of a change feed: checks the cursor, and repeats a {@link ChangeRound} until one has news or the wait is over. Confined to the event loop. */
 public final class ChangeCoordinator {
     /** Of a call that waits to be woken. It renews the members' notes before they lapse, and finds what a lost wake-up has missed. */
-    private static final Duration LONGEST_SLEEP = PeerRequest.WakeUp.ASKED_FOR.minusSeconds(2);
+    private static final Duration MAX_SLEEP = PeerRequest.WakeUp.ASKED_FOR.minusSeconds(2);
 
     private static final int MAX_CALLS = 1024;
 
@@ -340,10 +340,10 @@ public final class ChangeCoordinator {
         /** A call that nobody wakes ends with the page of its last round. */
         private void sleep(Runnable atEndOfWait) {
             Duration left = node.timeUntil(waitEndNanos);
-            if (left.compareTo(LONGEST_SLEEP) <= 0) {
+            if (left.compareTo(MAX_SLEEP) <= 0) {
                 after(left, atEndOfWait);
             } else {
-                after(LONGEST_SLEEP, () -> round(polled));
+                after(MAX_SLEEP, () -> round(polled));
             }
             asleep = true;
         }

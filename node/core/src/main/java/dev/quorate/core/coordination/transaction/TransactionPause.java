@@ -60,7 +60,7 @@ public final class TransactionPause {
         id = pauseId;
         capacity.pauseTransactions(true);
         timer.cancel();
-        Duration allowed = node.timeUntil(beganNanos + ClientPause.LONGEST.toNanos());
+        Duration allowed = node.timeUntil(beganNanos + ClientPause.MAX_DURATION.toNanos());
         timer = node.timers().after(Collections.min(List.of(duration, allowed)), () -> end(pauseId));
         if (writing == 0 || awaitingIdle.size() == MAX_AWAITING) {
             idle.run();
@@ -104,7 +104,7 @@ public final class TransactionPause {
                 .with(
                         "cause",
                         cause + " for the end of a backup, which pauses transactions for at most "
-                                + ClientPause.LONGEST.toSeconds() + " s"));
+                                + ClientPause.MAX_DURATION.toSeconds() + " s"));
     }
 
     private void writeEnded() {

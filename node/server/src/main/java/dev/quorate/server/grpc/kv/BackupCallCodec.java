@@ -28,10 +28,10 @@ final class BackupCallCodec {
         var given = request.getDuration();
         Duration duration = Duration.ofSeconds(Math.max(-1, Math.min(given.getSeconds(), Integer.MAX_VALUE)))
                 .plusMillis(Math.floorDiv(given.getNanos(), 1_000_000));
-        if (request.hasDuration() && (duration.toMillis() < 1 || duration.compareTo(ClientPause.LONGEST) > 0)) {
+        if (request.hasDuration() && (duration.toMillis() < 1 || duration.compareTo(ClientPause.MAX_DURATION) > 0)) {
             return invalid(
                     "duration",
-                    "it must be 1 to " + ClientPause.LONGEST.toMillis() + " ms, not " + duration.toMillis());
+                    "it must be 1 to " + ClientPause.MAX_DURATION.toMillis() + " ms, not " + duration.toMillis());
         }
         if (request.hasDuration() && request.getPauseId() == 0) {
             return invalid("pause_id", "a pause needs one that is not 0");

@@ -23,7 +23,7 @@ final class LockCountCodec {
 
     static PeerRequest request(CountLocks message) {
         Duration pause = Duration.ofMillis(PeerCodec.notNegative(message.getPauseMillis()));
-        Check.argument(pause.compareTo(ClientPause.LONGEST) <= 0, "a pause of %s", pause);
+        Check.argument(pause.compareTo(ClientPause.MAX_DURATION) <= 0, "a pause of %s", pause);
         Check.argument(pause.isZero() || message.getPauseId() != 0, "a pause without an id");
         return new PeerRequest.CountLocks(message.getPauseId(), pause);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BucketKeys {
     /** A bucket with more loses its list. That bounds the bytes that an insertion moves. */
-    static final int MOST_LISTED = 4096;
+    static final int MAX_LISTED_KEYS = 4096;
 
     /** What a bucket costs beyond its hashes: its list, and its entry in the map. */
     private static final int OVERHEAD_BYTES = 96;
@@ -39,7 +39,7 @@ final class BucketKeys {
             if (at < size && compare(at, hash) == 0) {
                 return;
             }
-            if (size == MOST_LISTED) {
+            if (size == MAX_LISTED_KEYS) {
                 overflowed = true;
                 hashes = new byte[0];
                 size = 0;

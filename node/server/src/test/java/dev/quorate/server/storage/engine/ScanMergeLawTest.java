@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A scan of buckets finds the newest of their records in the memory tables and on disk, whether the tables have lists of them or not (Q14). */
 class ScanMergeLawTest {
-    private static final int MOST_LISTED = 4096;
+    private static final int MAX_LISTED_KEYS = 4096;
     private static final int LARGE = 1;
     private static final int SMALL = 1000;
 
@@ -76,17 +76,18 @@ class ScanMergeLawTest {
     void onlyABucketWithTooManyKeysIsReadWithTheOthers() {
         newestFirst.add(new MemoryTable());
         put(anyHash(), record(SMALL));
-        List<Bytes> listed = Stream.generate(this::anyHash).limit(MOST_LISTED).toList();
+        List<Bytes> listed =
+                Stream.generate(this::anyHash).limit(MAX_LISTED_KEYS).toList();
         listed.forEach(hash -> put(hash, record(LARGE)));
         listed.forEach(hash -> put(hash, record(LARGE)));
-        assertThat(scan(Set.of(LARGE), KeyRange.ALL)).hasSize(MOST_LISTED);
+        assertThat(scan(Set.of(LARGE), KeyRange.ALL)).hasSize(MAX_LISTED_KEYS);
         assertThat(unlistedReads).isZero();
 
         put(anyHash(), record(LARGE));
 
         assertThat(scan(Set.of(SMALL), KeyRange.ALL)).hasSize(1);
         assertThat(unlistedReads).isZero();
-        assertThat(scan(Set.of(LARGE), KeyRange.ALL)).hasSize(MOST_LISTED + 1);
+        assertThat(scan(Set.of(LARGE), KeyRange.ALL)).hasSize(MAX_LISTED_KEYS + 1);
         assertThat(unlistedReads).isPositive();
     }
 
@@ -100,7 +101,7 @@ class ScanMergeLawTest {
             newestFirst.add(0, new MemoryTable());
             if (random.nextInt(8) == 0) {
                 Bytes large = record(LARGE);
-                Stream.generate(this::anyHash).limit(MOST_LISTED).forEach(hash -> put(hash, large));
+                Stream.generate(this::anyHash).limit(MAX_LISTED_KEYS).forEach(hash -> put(hash, large));
             }
             for (int round = 0; round < 3; round++) {
                 random.ints(random.nextInt(20), 0, hashes.size()).forEach(number -> change(hashes.get(number)));
