@@ -242,12 +242,8 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <directory>${project.build.directory}/license</directory>
         <targetPath>META-INF</targetPath>
-        <includes>
-          <include>LICENSE</include>
-          <include>NOTICE</include>
-        </includes>
       </resource>
     </resources>
     <pluginManagement>
@@ -262,6 +258,26 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.5.0</version>
+          <executions>
+            <!-- The root must not be a folder of resources: the source plugin walks all of it, and fails when another module's tests delete a file. -->
+            <execution>
+              <id>license</id>
+              <phase>generate-resources</phase>
+              <goals><goal>copy-resources</goal></goals>
+              <configuration>
+                <outputDirectory>${project.build.directory}/license</outputDirectory>
+                <resources>
+                  <resource>
+                    <directory>${maven.multiModuleProjectDirectory}</directory>
+                    <includes>
+                      <include>LICENSE</include>
+                      <include>NOTICE</include>
+                    </includes>
+                  </resource>
+                </resources>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
