@@ -1,0 +1,5 @@
+/** Secondary indexes. */
+@NullMarked
+package dev.quorate.core.index;
+
+import org.jspecify.annotations.NullMarked;
