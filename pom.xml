@@ -179,6 +179,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-fields</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
@@ -191,6 +192,7 @@
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone-annotations.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
+      <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>${lmdbjava.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd-jni.version}</version></dependency>

@@ -14,6 +14,7 @@
 
   <modules>
     <module>core</module>
+    <module>fields</module>
     <module>simulation</module>
     <module>server</module>
     <module>tests</module>

@@ -17,6 +17,7 @@
 
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-fields</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>

@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-fields</artifactId></dependency>
     <!-- For its package attempts, which needs only the JDK. -->
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>quorate-node-tests</artifactId>
   <name>Quorate tests on virtual time</name>
-  <description>The tests of core and of the simulation. No module depends on this one, so none waits for them.</description>
+  <description>The tests of core, the fields and the simulation. No module depends on this one, so none waits for them.</description>
 
   <properties>
     <!-- Runs with all seeds are long enough for the optimising compiler, which inlines as little as in a node, or it would take a third of the time.
@@ -21,6 +21,7 @@
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-fields</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

@@ -12,7 +12,7 @@ tools_jars="$home/benchmarks/target"
 server_jars="$home/node/server/target"
 options_folder="$home/node/server/src/main/conf"
 launcher_sources="pom.xml proto/kv/pom.xml proto/peer/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
-    node/server/pom.xml node/server/src/main/java node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main
+    node/fields/pom.xml node/fields/src/main node/server/pom.xml node/server/src/main/java node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main
     cli/pom.xml cli/src/main/java certificates/pom.xml certificates/src/main files/pom.xml files/src/main redis/pom.xml redis/src/main"
 # Of kvctl bench and kvctl sim, which are built only if the launcher sets with_tools.
 tools_sources="node/simulation/pom.xml node/simulation/src/main benchmarks/pom.xml benchmarks/src/main"
