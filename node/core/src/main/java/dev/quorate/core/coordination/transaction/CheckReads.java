@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.transaction;
 
+import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.coordination.transaction.CheckedTransaction.CheckedAction;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
@@ -37,7 +38,7 @@ final class CheckReads {
     private final int[] indexes;
     // By the position in indexes.
     private final @Nullable KeySeen[] first;
-    private final StepWindow window = new StepWindow();
+    private final TaskWindow window = StepSender.newWindow();
     private int awaited;
     private boolean locksHaveAnswered;
     private boolean isLastRound;

@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.transaction;
 
+import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.coordination.transaction.CheckedTransaction.CheckedAction;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
@@ -47,8 +48,8 @@ final class RunLocks implements CheckReads.ReadListener {
     /** The keys that have answered, and may have an intent. */
     private final List<Key> toDrop = new ArrayList<>();
 
-    private final StepWindow locking = new StepWindow();
-    private final StepWindow releasing = new StepWindow();
+    private final TaskWindow locking = StepSender.newWindow();
+    private final TaskWindow releasing = StepSender.newWindow();
 
     /** Null while the checked keys are locked like the others. */
     private @Nullable CheckReads reads;

@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.transaction;
 
+import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.coordination.linearizable.IntentWaits;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Result;
@@ -94,7 +95,7 @@ final class Settlement {
         }
 
         void start() {
-            StepWindow window = new StepWindow();
+            TaskWindow window = StepSender.newWindow();
             keys.forEach(
                     locked -> steps.release(window, locked.key(), new Resolve(run, locked.version()), this::ended));
         }

@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.transaction;
 
+import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.consensus.Registers;
 import dev.quorate.core.coordination.linearizable.IntentWaits;
 import dev.quorate.core.coordination.request.Forwarder;
@@ -21,6 +22,12 @@ import java.util.function.Consumer;
 final class StepSender {
     /** With more steps under way, those that end a transaction are not repeated. The sweep, or a request that waits, does their work later. */
     private static final int MAX_OPEN = 65_536;
+
+    /**
+     * Of one transaction. A thousand steps at once would keep their first owners busy for so long that the steps went to the next ones too, and all owners
+     * became rivals for each key (transactions.md M14).
+     */
+    private static final int MAX_OPEN_OF_A_TRANSACTION = 128;
 
     private static final long MIN_PAUSE_NANOS = 2_000_000;
     private static final long MAX_PAUSE_NANOS = 200_000_000;
@@ -53,6 +60,10 @@ final class StepSender {
         };
     }
 
+    static TaskWindow newWindow() {
+        return new TaskWindow(MAX_OPEN_OF_A_TRANSACTION);
+    }
+
     int open() {
         return open;
     }
@@ -77,7 +88,7 @@ final class StepSender {
 
     /** As {@link #send}, for one of many keys. {@code done} is not called if the step is no longer wanted at its turn. */
     void send(
-            StepWindow window,
+            TaskWindow window,
             Key key,
             TransactionStep step,
             long deadlineNanos,
@@ -93,7 +104,7 @@ final class StepSender {
     }
 
     /** As {@link #release}, for one of many keys. */
-    void release(StepWindow window, Key key, TransactionStep step, Consumer<Result<StepAnswer>> done) {
+    void release(TaskWindow window, Key key, TransactionStep step, Consumer<Result<StepAnswer>> done) {
         window.add(ended -> release(key, step, done.andThen(result -> ended.run())));
     }
 
