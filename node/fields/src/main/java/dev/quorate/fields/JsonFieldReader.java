@@ -27,11 +27,10 @@ public final class JsonFieldReader implements FieldReader {
 
     @Override
     public @Nullable Bytes encode(FieldType type, Bytes operand) {
-        byte[] encoded =
-                switch (type) {
-                    case TEXT, BYTES -> OrderedEncoding.bytes(operand.unsafeArray());
-                    case NUMBER -> OrderedEncoding.number(new String(operand.unsafeArray(), ISO_8859_1));
-                };
+        byte[] encoded = switch (type) {
+            case TEXT, BYTES -> OrderedEncoding.bytes(operand.unsafeArray());
+            case NUMBER -> OrderedEncoding.number(new String(operand.unsafeArray(), ISO_8859_1));
+        };
         return encoded == null ? null : Bytes.owning(encoded);
     }
 

@@ -18,7 +18,8 @@ public final class OrderedEncoding {
 
     private static final int ZERO = 0x80;
 
-    // The first byte of a positive number is this plus its exponent. The eight bytes on each side of that range give the length of a longer exponent.
+    // The first byte of a positive number is this plus its exponent. The eight bytes on each side of that range give
+    // the length of a longer exponent.
     private static final int EXPONENT_BIAS = 0xb8;
     private static final int MIN_SHORT_EXPONENT = -47;
     private static final int MAX_SHORT_EXPONENT = 63;
@@ -127,7 +128,8 @@ public final class OrderedEncoding {
         }
         int length = Long.BYTES - Long.numberOfLeadingZeros(Math.abs(exponent)) / Byte.SIZE;
         byte[] encoded = new byte[1 + length + spareBytes];
-        encoded[0] = (byte) (EXPONENT_BIAS + (exponent > 0 ? MAX_SHORT_EXPONENT + length : MIN_SHORT_EXPONENT - length));
+        encoded[0] =
+                (byte) (EXPONENT_BIAS + (exponent > 0 ? MAX_SHORT_EXPONENT + length : MIN_SHORT_EXPONENT - length));
         long ordered = exponent > 0 ? exponent : ~Math.abs(exponent);
         for (int i = 1; i <= length; i++) {
             encoded[i] = (byte) (ordered >> (Byte.SIZE * (length - i)));

@@ -25,8 +25,10 @@ class FieldVectorsTest {
         static Vector of(String line) {
             String[] columns = line.split(" \\| ", -1);
             String eachByteAsChar = new String(columns[0].getBytes(UTF_8), ISO_8859_1).replace("+", "%2b");
-            Bytes value = Bytes.owning(URLDecoder.decode(eachByteAsChar, ISO_8859_1).getBytes(ISO_8859_1));
-            return new Vector(line, value, columns[1], FieldType.valueOf(columns[2].toUpperCase(Locale.ROOT)), columns[3]);
+            Bytes value =
+                    Bytes.owning(URLDecoder.decode(eachByteAsChar, ISO_8859_1).getBytes(ISO_8859_1));
+            return new Vector(
+                    line, value, columns[1], FieldType.valueOf(columns[2].toUpperCase(Locale.ROOT)), columns[3]);
         }
     }
 
@@ -44,7 +46,8 @@ class FieldVectorsTest {
     void readsAndEncodesAsTheVectorsSay() throws IOException {
         assertThat(vectors())
                 .isNotEmpty()
-                .allSatisfy(vector -> assertThat(actual(vector)).as(vector.line()).isEqualTo(vector.expected()));
+                .allSatisfy(
+                        vector -> assertThat(actual(vector)).as(vector.line()).isEqualTo(vector.expected()));
     }
 
     private static String actual(Vector vector) {

@@ -55,7 +55,8 @@ class FieldsFuzzTest {
         StringBuilder collidingNames = new StringBuilder("{\"\":0");
         for (int bits = 0; bits < 1 << 15; bits++) {
             // Jackson's hash of names is the same for both pairs of letters.
-            String name = Integer.toBinaryString(bits | 1 << 15).replace("0", "Ab").replace("1", "BA");
+            String name =
+                    Integer.toBinaryString(bits | 1 << 15).replace("0", "Ab").replace("1", "BA");
             collidingNames.append(",\"").append(name).append("\":0");
         }
         for (String other : List.of(
@@ -67,7 +68,8 @@ class FieldsFuzzTest {
                 "9".repeat(LARGEST_VALUE),
                 "1e" + "9".repeat(LARGEST_VALUE),
                 collidingNames + "}")) {
-            assertThat(read("/a", FieldType.TEXT, "{\"b\":" + other + ",\"a\":\"found\"}").encoded())
+            assertThat(read("/a", FieldType.TEXT, "{\"b\":" + other + ",\"a\":\"found\"}")
+                            .encoded())
                     .containsExactly(encode(FieldType.TEXT, "found"));
         }
     }
@@ -76,18 +78,29 @@ class FieldsFuzzTest {
     @Tag("full")
     void largeFieldsAreReadWhole() {
         String digits = "9".repeat(LARGEST_VALUE);
-        assertThat(read("/0", FieldType.TEXT, "[" + digits + "]").encoded()).containsExactly(encode(FieldType.TEXT, digits));
-        assertThat(read("/0", FieldType.NUMBER, "[" + digits + "]").encoded().get(0).length()).isEqualTo(4 + LARGEST_VALUE / 2);
-        assertThat(read("/0", FieldType.BYTES, "[\"" + digits + "\"]").encoded().get(0).length()).isEqualTo(LARGEST_VALUE / 4 * 3 + 1);
+        assertThat(read("/0", FieldType.TEXT, "[" + digits + "]").encoded())
+                .containsExactly(encode(FieldType.TEXT, digits));
+        assertThat(read("/0", FieldType.NUMBER, "[" + digits + "]")
+                        .encoded()
+                        .get(0)
+                        .length())
+                .isEqualTo(4 + LARGEST_VALUE / 2);
+        assertThat(read("/0", FieldType.BYTES, "[\"" + digits + "\"]")
+                        .encoded()
+                        .get(0)
+                        .length())
+                .isEqualTo(LARGEST_VALUE / 4 * 3 + 1);
         assertThat(read("/0", FieldType.NUMBER, "[1e" + digits + "]")).isEqualTo(FieldValue.MISSING);
-        List<Bytes> elements = read("/0", FieldType.NUMBER, "[[" + "1,".repeat(LARGEST_VALUE / 2) + "2]]").encoded();
+        List<Bytes> elements = read("/0", FieldType.NUMBER, "[[" + "1,".repeat(LARGEST_VALUE / 2) + "2]]")
+                .encoded();
         assertThat(elements.size()).isEqualTo(LARGEST_VALUE / 2 + 1);
         assertThat(elements.get(LARGEST_VALUE / 2)).isEqualTo(encode(FieldType.NUMBER, "2"));
     }
 
     @Test
     void bracketsThatDoNotMatchAreNoJson() {
-        for (String brackets : List.of("[".repeat(LARGEST_VALUE), "]".repeat(LARGEST_VALUE), "[".repeat(5000) + "}" + "]".repeat(5000))) {
+        for (String brackets : List.of(
+                "[".repeat(LARGEST_VALUE), "]".repeat(LARGEST_VALUE), "[".repeat(5000) + "}" + "]".repeat(5000))) {
             assertThat(read("/0", FieldType.TEXT, "[1," + brackets)).isEqualTo(FieldValue.MISSING);
         }
     }
@@ -101,7 +114,9 @@ class FieldsFuzzTest {
     }
 
     private static FieldValue read(String path, FieldType type, String json) {
-        return READER.readerOf(List.of(new IndexField(path, type))).read(Bytes.utf8(json)).get(0);
+        return READER.readerOf(List.of(new IndexField(path, type)))
+                .read(Bytes.utf8(json))
+                .get(0);
     }
 
     private static Bytes encode(FieldType type, String operand) {

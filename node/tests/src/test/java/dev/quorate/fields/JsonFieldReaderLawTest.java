@@ -76,7 +76,9 @@ class JsonFieldReaderLawTest {
                 inner.setCharAt(random.nextInt(inner.length()), "[]{}\"\\, ".charAt(random.nextInt(8)));
             }
             int aroundALayer = 1024 * (1 + random.nextInt(2)) - random.nextInt(5);
-            assertThat(reader.read(nested(inner, aroundALayer))).as("%s", inner).isEqualTo(reader.read(nested(inner, 10)));
+            assertThat(reader.read(nested(inner, aroundALayer)))
+                    .as("%s", inner)
+                    .isEqualTo(reader.read(nested(inner, 10)));
         });
     }
 

@@ -41,7 +41,8 @@ class OrderedEncodingLawTest {
             BigDecimal value = new BigDecimal(text);
             assertThat(number(value.toEngineeringString())).isEqualTo(number(text));
             assertThat(number(value.stripTrailingZeros().toString())).isEqualTo(number(text));
-            assertThat(number(value.unscaledValue() + "000e" + (-value.scale() - 3))).isEqualTo(number(text));
+            assertThat(number(value.unscaledValue() + "000e" + (-value.scale() - 3)))
+                    .isEqualTo(number(text));
         });
     }
 
