@@ -62,7 +62,7 @@ class FieldsFuzzTest {
         for (String other : List.of(
                 "[".repeat(LARGEST_VALUE / 2) + "]".repeat(LARGEST_VALUE / 2),
                 "{\"\":".repeat(LARGEST_VALUE / 5) + "0" + "}".repeat(LARGEST_VALUE / 5),
-                "[".repeat(1023) + "[],".repeat(LARGEST_VALUE / 3) + "0" + "]".repeat(1023),
+                "[".repeat(1023) + "[],".repeat(LARGEST_VALUE / 3) + "[[]]" + "]".repeat(1023),
                 "\"" + "x".repeat(LARGEST_VALUE) + "\"",
                 "{\"" + "x".repeat(LARGEST_VALUE) + "\":0}",
                 "9".repeat(LARGEST_VALUE),
