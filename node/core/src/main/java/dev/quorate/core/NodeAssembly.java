@@ -50,6 +50,7 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
             shards.add(new Shard(config, node.with(storage), seenAs.apply(services), range, ports));
         }
         shards.forEach(ofWhole::add);
+        shards.get(Loops.FIRST).buildIndexesFor(whole.topology());
         for (ShardRange range : ranges) {
             Loops ways = loops.get(range.loop());
             contexts.get(range.loop()).time().pollsBy(() -> ways.send(Loops.FIRST, whole.timekeeper()::poll));

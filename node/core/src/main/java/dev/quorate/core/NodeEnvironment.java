@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.coordination.index.FieldReader;
 import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -30,6 +31,7 @@ public record NodeEnvironment(
         RandomSource random,
         Storage storage,
         ValueCompression compression,
+        FieldReader fields,
         PeerTransport transport,
         BootSource boots,
         Metrics metrics,
@@ -43,6 +45,7 @@ public record NodeEnvironment(
             RandomSource random,
             Storage storage,
             ValueCompression compression,
+            FieldReader fields,
             PeerTransport transport,
             BootSource boots,
             Metrics metrics,
@@ -53,6 +56,7 @@ public record NodeEnvironment(
                 random,
                 storage,
                 compression,
+                fields,
                 transport,
                 boots,
                 metrics,

@@ -13,6 +13,7 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientHold;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientPause;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
@@ -174,6 +175,12 @@ public final class Router {
         return own.query(query, this::onPeerRequest, timeout);
     }
 
+    /** One page. This loop coordinates it, whichever shards have its entries and keys. */
+    public CompletionStage<Result<ClientIndexQuery.IndexAnswer>> queryIndex(
+            ClientIndexQuery query, @Nullable Duration timeout) {
+        return own.queryIndex(query, timeout);
+    }
+
     /** One page of a change feed. This loop coordinates it. */
     public CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
             ClientChanges request, @Nullable Duration timeout) {
@@ -322,6 +329,9 @@ public final class Router {
 
     /** These requests stay within one slot. If the shard numbers its slots differently by then, it refuses. */
     private int loopOfRange(PeerRequest request) {
+        if (request instanceof PeerRequest.AskBuilds) {
+            return Loops.FIRST;
+        }
         if (request instanceof PeerRequest.CompareLeaves leaves) {
             return loopOf(KeyHash.firstOf(leaves.firstLeaf(), LeafSums.DEPTH));
         }

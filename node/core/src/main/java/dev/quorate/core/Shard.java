@@ -6,6 +6,7 @@ import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.Inspection;
 import dev.quorate.core.coordination.feed.ChangeCoordinator;
+import dev.quorate.core.coordination.index.Indexes;
 import dev.quorate.core.coordination.transaction.TransactionCoordinator;
 import dev.quorate.core.coordination.transaction.TransactionPause;
 import dev.quorate.core.coordination.write.DotMint;
@@ -23,6 +24,7 @@ import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
@@ -61,6 +63,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.UnlistedLeaves;
 import dev.quorate.core.sweep.Sweep;
+import dev.quorate.core.topology.Topology;
 import dev.quorate.core.transfer.Transfers;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CursorToken;
@@ -142,10 +145,19 @@ public final class Shard {
                 replica.work()::operations,
                 node.metrics());
         this.monitor = new FitnessMonitor(node, range.loop());
+        OwnNode anyShard = (from, request, timeout, answer) -> router.onPeerRequest(from, request, timeout, answer);
         this.coordinator = new Coordinator(
-                replica, side, monitor, mint, capacity, throttle, ports.compression(), config.clusterKey());
-        this.transactions = coordinator.forTransactions(
-                (from, request, timeout, answer) -> router.onPeerRequest(from, request, timeout, answer));
+                replica,
+                side,
+                monitor,
+                mint,
+                capacity,
+                throttle,
+                compression,
+                ports.fields(),
+                anyShard,
+                config.clusterKey());
+        this.transactions = coordinator.forTransactions(anyShard);
         this.hints = new HintDelivery(replica, config.handoff(), throttle);
         this.antiEntropy =
                 new AntiEntropy(replica, side, config.antiEntropy(), throttle, hints.begunAfter(), hints::backlogWith);
@@ -161,13 +173,11 @@ public final class Shard {
                 throttle,
                 config.scanRates(),
                 this::onPeerRequest,
-                transactions::sweeps);
+                transactions::sweeps,
+                coordinator.indexes()::readExpired);
         this.sweep = new Sweep(replica, throttle, config.scanRates());
         this.scanPages = new ScanPages(replica, throttle, config.scanRates());
-        this.changePages = new ChangePages(
-                replica,
-                throttle,
-                (from, request, timeout, answer) -> router.onPeerRequest(from, request, timeout, answer));
+        this.changePages = new ChangePages(replica, throttle, anyShard);
         this.changes = coordinator.forChanges(new CursorToken(config.clusterKey(), config.clusterNumber()));
         this.feeds = new FeedUpkeep(replica, throttle);
         this.refusedOverloaded =
@@ -218,6 +228,7 @@ public final class Shard {
         sweep.start();
         collector.start();
         feeds.start();
+        coordinator.indexes().start();
         replica.orderRepair().start();
     }
 
@@ -307,9 +318,18 @@ public final class Shard {
         return capacity.operations();
     }
 
-    /** A node that stops waits for these too, since its transactions free their keys after their answers (transactions.md M7). */
-    public int transactionSteps() {
-        return transactions.openSteps();
+    /** A node that stops waits for these too: transactions free their keys after their answers (transactions.md M7), and writes delete their old entries. */
+    public int stepsAfterAnswers() {
+        return transactions.openSteps() + coordinator.indexes().openDeletes();
+    }
+
+    public Indexes indexes() {
+        return coordinator.indexes();
+    }
+
+    /** Only for the first loop. */
+    void buildIndexesFor(Topology topology) {
+        indexes().buildFor(topology, throttle);
     }
 
     public FitnessMonitor monitor() {
@@ -390,6 +410,11 @@ public final class Shard {
 
     CompletionStage<Result<ClientQuery.QueryAnswer>> query(ClientQuery query, OwnNode own, @Nullable Duration timeout) {
         return admitted(timeout, (left, done) -> coordinator.query(query, own, left, done));
+    }
+
+    CompletionStage<Result<ClientIndexQuery.IndexAnswer>> queryIndex(
+            ClientIndexQuery query, @Nullable Duration timeout) {
+        return admitted(timeout, (left, done) -> coordinator.queryIndex(query, left, done));
     }
 
     CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
@@ -497,6 +522,10 @@ public final class Shard {
             answer.accept(hints.grant(from, asked));
             return;
         }
+        if (request instanceof PeerRequest.AskBuilds) {
+            answer.accept(indexes().ownBuilds());
+            return;
+        }
         if (request instanceof PeerRequest.AskLinkBacklog asked) {
             answer.accept(links.backlogFor(asked.cluster()));
             return;
@@ -528,6 +557,7 @@ public final class Shard {
         Consumer<PeerReply> teller = reads ? reply -> answer.accept(unlessExhausted(reply)) : answer;
         boolean coordinates = request instanceof PeerRequest.ForwardGet
                 || request instanceof PeerRequest.ForwardWrite
+                || request instanceof PeerRequest.Reindex
                 || request instanceof PeerRequest.TakeStep;
         if (!coordinates) {
             prepareStamps();
@@ -566,6 +596,7 @@ public final class Shard {
             return take.step().reads();
         }
         boolean writes = request instanceof PeerRequest.Replicate
+                || request instanceof PeerRequest.StoreEntry
                 || request instanceof PeerRequest.Offer
                 || request instanceof PeerRequest.ForwardWrite;
         return isOfScan(request) || request instanceof PeerRequest.Keyed && !writes;

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.antientropy.AntiEntropyConfig;
+import dev.quorate.core.coordination.index.FieldReader;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
@@ -13,6 +14,8 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.FieldType;
+import dev.quorate.core.ring.IndexField;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -30,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The ring and configuration of a node that is alone, and the ports that it hardly needs. */
-public final class SingleNode implements RandomSource, PeerTransport, BootSource, MembershipListener {
+public final class SingleNode implements FieldReader, RandomSource, PeerTransport, BootSource, MembershipListener {
     public static final NodeId ID = new NodeId(1);
     public static final RingState RING =
             RingState.of(SlotAllocator.initial(List.of(new Member(ID, 1, "dc1", "r1", "h1")), 1, 4));
@@ -65,6 +68,7 @@ public final class SingleNode implements RandomSource, PeerTransport, BootSource
                 alone,
                 storage,
                 new RunLengths(),
+                alone,
                 alone,
                 alone,
                 metrics,
@@ -111,5 +115,20 @@ public final class SingleNode implements RandomSource, PeerTransport, BootSource
     @Override
     public CompletionStage<Long> renewAbove(long startNo) {
         return CompletableFuture.completedFuture(2L);
+    }
+
+    @Override
+    public Fields readerOf(List<IndexField> fields) {
+        throw new AssertionError("a node alone has no index");
+    }
+
+    @Override
+    public Bytes encode(FieldType type, Bytes operand) {
+        throw new AssertionError("a node alone has no index");
+    }
+
+    @Override
+    public Bytes encodePrefix(Bytes prefix) {
+        throw new AssertionError("a node alone has no index");
     }
 }

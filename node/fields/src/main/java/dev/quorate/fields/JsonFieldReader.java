@@ -2,7 +2,7 @@ package dev.quorate.fields;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.quorate.core.index.FieldReader;
+import dev.quorate.core.coordination.index.FieldReader;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.FieldType;
 import dev.quorate.core.ring.IndexField;

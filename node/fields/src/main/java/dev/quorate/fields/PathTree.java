@@ -1,6 +1,6 @@
 package dev.quorate.fields;
 
-import dev.quorate.core.index.FieldReader.FieldValue;
+import dev.quorate.core.coordination.index.FieldReader.FieldValue;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.FieldType;
 import dev.quorate.core.ring.IndexField;

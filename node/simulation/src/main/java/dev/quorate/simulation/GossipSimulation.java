@@ -13,6 +13,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.fields.JsonFieldReader;
 import dev.quorate.simulation.world.MirroredValues;
 import dev.quorate.simulation.world.PartialCore;
 import dev.quorate.simulation.world.Receiver;
@@ -214,6 +215,7 @@ public final class GossipSimulation {
                     random,
                     new SimStorage(world, loop, disk, random, SimStorage.Character.MANUAL, number, batch -> {}),
                     new MirroredValues(),
+                    new JsonFieldReader(),
                     network.transportOf(this),
                     new SimBoots(world, loop, disk, random, number, FIRST_BOOT),
                     metrics,

@@ -75,6 +75,7 @@ class ArchitectureTest {
             COORDINATION + ".transaction",
             COORDINATION + ".scan",
             COORDINATION + ".query",
+            COORDINATION + ".index",
             COORDINATION + ".feed",
             COORDINATION);
 

@@ -296,7 +296,8 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
                         committed.rowEpoch(0),
                         committed.version().packed(),
                         0,
-                        false));
+                        false,
+                        0));
     }
 
     private void tell(int node, PeerRequest request) {

@@ -37,7 +37,7 @@ class ScanPartsTest {
     ScanPartsTest() {
         List<ScanRange> ranges =
                 IntStream.of(0, 1, 3, 7).mapToObj(ScanPartsTest::slot).toList();
-        new ScanParts(new ScanSlots(ranges, 1, Bytes.EMPTY, false, 10), new ShardRange(0, 4, 3))
+        new ScanParts(new ScanSlots(ranges, 1, Bytes.EMPTY, false, 10, 0), new ShardRange(0, 4, 3))
                 .ask(
                         (loop, part, answer) -> {
                             asked.put(loop, part.ranges());

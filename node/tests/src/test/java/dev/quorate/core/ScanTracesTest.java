@@ -167,7 +167,7 @@ class ScanTracesTest {
                 .router()
                 .onPeerRequest(
                         FIRST,
-                        new PeerRequest.ScanSlots(List.of(ranges), SCANNED_ID, Bytes.EMPTY, false, 1000),
+                        new PeerRequest.ScanSlots(List.of(ranges), SCANNED_ID, Bytes.EMPTY, false, 1000, 0),
                         Duration.ofSeconds(2),
                         reply -> answers.addAll(((PeerReply.SlotsScanned) reply).ranges()));
         cluster.pass(MOMENT);

@@ -150,7 +150,7 @@ class TransactionOptionsTest {
         var commit = world.send(
                 D, "t", ConsensusWorld.TIMEOUT, forKeys(ClientTransaction.MAX_ACTIONS, 1, key -> put(key, key)));
         world.nodes.pass(Duration.ofMillis(1));
-        assertThat(world.nodes.node(D).core().shard().transactionSteps()).isEqualTo(128);
+        assertThat(world.nodes.node(D).core().shard().stepsAfterAnswers()).isEqualTo(128);
 
         locks.run();
 

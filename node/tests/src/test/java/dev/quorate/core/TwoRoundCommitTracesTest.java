@@ -275,9 +275,9 @@ class TwoRoundCommitTracesTest {
         Runnable resolve = world.park(D, Resolve.class);
         answerOf(world.commit(D, "t", TRANSFER));
         world.nodes.node(D).core().drain();
-        assertThat(world.nodes.node(D).core().shard().transactionSteps()).isPositive();
+        assertThat(world.nodes.node(D).core().shard().stepsAfterAnswers()).isPositive();
         resolve.run();
-        assertThat(world.nodes.node(D).core().shard().transactionSteps()).isZero();
+        assertThat(world.nodes.node(D).core().shard().stepsAfterAnswers()).isZero();
         assertThat(world.isLocked("x")).isFalse();
     }
 

@@ -4,8 +4,8 @@ import static dev.quorate.core.Seeds.forEachSeed;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.index.FieldReader;
-import dev.quorate.core.index.FieldReader.FieldValue;
+import dev.quorate.core.coordination.index.FieldReader;
+import dev.quorate.core.coordination.index.FieldReader.FieldValue;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.FieldType;
 import dev.quorate.core.ring.IndexField;

@@ -34,7 +34,9 @@ final class SharedTree {
                 narrow.put(bucket.id(), replicas);
             }
         }
-        for (Bucket bucket : TransactionBuckets.inUse(local.node().ring().state())) {
+        List<Bucket> internal = new ArrayList<>(local.keyspace().entryBuckets());
+        internal.addAll(TransactionBuckets.inUse(local.node().ring().state()));
+        for (Bucket bucket : internal) {
             if (bucket.n() < local.node().table().width()) {
                 narrow.put(bucket.id(), bucket.n());
             }

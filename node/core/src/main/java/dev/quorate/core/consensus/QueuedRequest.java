@@ -58,6 +58,11 @@ final class QueuedRequest {
         proposed = operation instanceof RegisterOperation.WriteValue;
     }
 
+    /** The only attempt that has changed the state for this request sends no accept. */
+    void withdraw() {
+        proposed = false;
+    }
+
     /** @param refused whether owners have refused to vote in the round that the request has just lost */
     void lostRound(boolean refused) {
         lacksVoters = refused;

@@ -4,6 +4,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.TransactionStep;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.version.Intent;
+import org.jspecify.annotations.Nullable;
 
 /** What a client asks of a linearizable key. */
 public sealed interface RegisterOperation {
@@ -45,6 +46,23 @@ public sealed interface RegisterOperation {
         @Override
         public boolean waitsFor(Intent intent) {
             return step instanceof TransactionStep.Lock lock && !lock.run().equals(intent.run());
+        }
+    }
+
+    /**
+     * Has the state accepted unchanged, for the sake of one index.
+     *
+     * @param staleEntry is deleted unless the chosen state has it; null for a build, which stores all entries of the state
+     */
+    record Reindex(Key key, int indexId, @Nullable Key staleEntry) implements RegisterOperation {
+        @Override
+        public boolean waitsFor(Intent intent) {
+            return false;
+        }
+
+        @Override
+        public boolean addsValue() {
+            return staleEntry == null;
         }
     }
 

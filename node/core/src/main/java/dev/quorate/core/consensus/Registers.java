@@ -51,6 +51,7 @@ public final class Registers {
     final BiFunction<Key, List<NodeId>, List<NodeId>> reachableInOrder;
     final Voter voter;
     final Transitions transitions;
+    final IndexUpkeep indexes;
     final Terms terms;
     final ConsensusMetrics metrics;
 
@@ -79,6 +80,7 @@ public final class Registers {
             RecordRescue rescue,
             Capacity capacity,
             ValueCompression compression,
+            IndexUpkeep indexes,
             OwnerRanking ranking,
             BiFunction<Key, List<NodeId>, List<NodeId>> reachableInOrder) {
         this.local = local;
@@ -87,7 +89,8 @@ public final class Registers {
         this.ranking = ranking;
         this.reachableInOrder = reachableInOrder;
         this.voter = new Voter(local, rescue);
-        this.transitions = new Transitions(local, compression);
+        this.indexes = indexes;
+        this.transitions = new Transitions(local, compression, indexes);
         this.terms = new Terms(node.metrics());
         local.erasures().onRaise(terms::endWithin);
         node.ring().onChange((before, now) -> {
@@ -248,7 +251,7 @@ public final class Registers {
             }
             long accepted = held == null ? 0 : Ballots.of(held.object()).accepted();
             PeerRequest.Vote question = new PeerRequest.Vote(
-                    key, null, local.ownership().rowEpoch(hash), asOf, PeerRequest.Vote.BALLOTS_ONLY, false);
+                    key, null, local.ownership().rowEpoch(hash), asOf, PeerRequest.Vote.BALLOTS_ONLY, false, 0);
             Consumer<Round> ended = round -> done.accept(
                     round.isWon()
                             ? Result.of(new Chosen(

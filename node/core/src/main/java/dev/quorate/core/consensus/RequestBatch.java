@@ -15,6 +15,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.TermBase;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.StoredRecord;
@@ -44,6 +45,14 @@ final class RequestBatch {
     /** A changed state that was sent to the owners. */
     private record SentChange(long ballot, List<PlannedAnswer> answers) {}
 
+    /**
+     * What an attempt has noted as proposed while it waits for the entries of indexes.
+     *
+     * @param changesBefore the number of changes that earlier attempts have sent
+     * @param proposed the requests that no earlier attempt has proposed
+     */
+    private record Unsent(int changesBefore, List<QueuedRequest> proposed) {}
+
     private final Registers registers;
     private final LocalReplica local;
     private final NodeContext node;
@@ -59,6 +68,10 @@ final class RequestBatch {
     private long attemptBeganNanos;
     private long pauseNanos;
     private @Nullable Round lastRound;
+    private long indexesSince;
+    // Null while the bucket has no index.
+    private IndexUpkeep.@Nullable BatchEntries entries;
+    private @Nullable Unsent unsent;
     private boolean asking;
     private long askAgainAtNanos;
 
@@ -221,6 +234,7 @@ final class RequestBatch {
 
     /** Leaves the requests to another owner. Proposed writes stay while this node is an owner, since only it can find out their outcome. */
     private void standBack(Failure obstacle) {
+        takeBack();
         registers.terms.take(hash);
         boolean owns = local.ownership().owners(key, hash).contains(node.self());
         for (QueuedRequest request : requests) {
@@ -233,6 +247,7 @@ final class RequestBatch {
 
     private void prepare(@Nullable StoredRecord held, Ballots own) {
         Bucket bucket = Objects.requireNonNull(local.keyspace().bucketOf(key));
+        indexesSince = bucket.indexes().sinceRing();
         long base = TermBase.of(bucket, node.asOf());
         long below = Ballots.termOf(Math.max(Math.max(own.highest(), highestHeard), base));
         if (below == Ballots.termOf(Long.MAX_VALUE)) {
@@ -275,24 +290,34 @@ final class RequestBatch {
     /** Applies the requests, unless the state includes them already (consensus.md P8). They take the numbers after {@code last}. */
     private void propose(@Nullable StoredRecord held, RegisterState latest, long last) {
         long ballot = last + requests.size();
+        BucketIndexes indexes = local.keyspace().indexesOf(key.bucketId());
+        indexesSince = indexes.sinceRing();
+        if (entries == null && !indexes.isEmpty()) {
+            entries = registers.indexes.forBatch(key);
+        }
         for (SentChange change : changes) {
             if (latest.lineage().contains(change.ballot)) {
                 registers.metrics.completedBatches.increment();
-                accept(held, latest, ballot, change.answers);
+                acceptAfterEntries(held, latest, latest, ballot, change.answers);
                 return;
             }
         }
         if (!changes.isEmpty() && !reachesBackTo(latest, changes.get(0).ballot)) {
             abandonChanges("other coordinators have changed the key too often since");
         }
+        if (entries != null) {
+            unsent = new Unsent(
+                    changes.size(),
+                    requests.stream().filter(request -> !request.isProposed()).toList());
+        }
         List<PlannedAnswer> answers = new ArrayList<>(requests.size());
         RegisterState next = apply(latest, last, answers);
         if (next != latest) {
             changes.add(new SentChange(ballot, answers));
-            accept(held, next.changedAt(ballot), ballot, answers);
+            acceptAfterEntries(held, latest, next.changedAt(ballot), ballot, answers);
         } else {
             // Also a state that does not change must be chosen before an answer relies on it (consensus.md P6).
-            accept(held, latest, ballot, answers);
+            acceptAfterEntries(held, latest, latest, ballot, answers);
         }
     }
 
@@ -333,7 +358,69 @@ final class RequestBatch {
         return state;
     }
 
+    /** The entries of a state are stored before any owner can have that state (indexes.md IX2). Its writes count as proposed meanwhile. */
+    private void acceptAfterEntries(
+            @Nullable StoredRecord held,
+            RegisterState latest,
+            RegisterState state,
+            long ballot,
+            List<PlannedAnswer> answers) {
+        List<Key> missing = entries == null ? List.of() : entries.missing(latest, state, reindexesIn(answers));
+        if (entries == null || missing.isEmpty()) {
+            accept(held, state, ballot, answers);
+            return;
+        }
+        long membersSince = registers.membersSince();
+        entries.store(missing, ballot, asOf, failure -> {
+            if (failure != null) {
+                giveUpEntries(failure);
+                return;
+            }
+            withRecord(now -> {
+                if (Ballots.of(now == null ? null : now.object()).highest() > ballot
+                        || membersSince != registers.membersSince()) {
+                    takeBack();
+                    pause();
+                } else {
+                    accept(now, state, ballot, answers);
+                }
+            });
+        });
+    }
+
+    private static List<RegisterOperation.Reindex> reindexesIn(List<PlannedAnswer> answers) {
+        List<RegisterOperation.Reindex> reindexes = new ArrayList<>(0);
+        for (PlannedAnswer planned : answers) {
+            if (planned.request.operation() instanceof RegisterOperation.Reindex reindex
+                    && planned.result instanceof Result.Answered) {
+                reindexes.add(reindex);
+            }
+        }
+        return reindexes;
+    }
+
+    /** Reads, deletes and the ends of transactions add no entry, and go on. */
+    private void giveUpEntries(Failure failure) {
+        takeBack();
+        for (QueuedRequest request : requests) {
+            if (request.operation().addsValue()) {
+                request.fail(failure);
+            }
+        }
+        pause();
+    }
+
+    /** For an attempt that sends no accept. What an earlier one has proposed stays proposed, since that one can still be chosen. */
+    private void takeBack() {
+        if (unsent != null) {
+            changes.subList(unsent.changesBefore, changes.size()).clear();
+            unsent.proposed.forEach(QueuedRequest::withdraw);
+            unsent = null;
+        }
+    }
+
     private void accept(@Nullable StoredRecord held, RegisterState state, long ballot, List<PlannedAnswer> answers) {
+        unsent = null;
         run(
                 Round.RoundKind.ACCEPT,
                 ballot,
@@ -341,6 +428,9 @@ final class RequestBatch {
                 held,
                 round -> {
                     registers.terms.keep(hash, ballot);
+                    if (entries != null) {
+                        entries.chosen(ballot, asOf);
+                    }
                     answer(answers, round.report());
                 });
     }
@@ -364,7 +454,8 @@ final class RequestBatch {
         for (QueuedRequest request : requests) {
             onlyPuts &= request.operation().addsValue();
         }
-        return new PeerRequest.Vote(key, object, local.ownership().rowEpoch(hash), asOf, knownBallot, onlyPuts);
+        return new PeerRequest.Vote(
+                key, object, local.ownership().rowEpoch(hash), asOf, knownBallot, onlyPuts, indexesSince);
     }
 
     private void run(

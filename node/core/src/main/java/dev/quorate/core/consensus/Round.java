@@ -10,7 +10,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.DeadlineWheel;
-import dev.quorate.core.storage.RemovalLog;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.RegisterState;
@@ -189,15 +188,8 @@ final class Round {
         }
         if (agreeing.size() >= majority && !awaitsOwnVote) {
             // A round fails if the coordinator's record was lost meanwhile (consensus.md P4).
-            end(hasOwnRecord());
+            end(!local.mayHaveLost(hash, damagesBefore));
         }
-    }
-
-    private boolean hasOwnRecord() {
-        RemovalLog damages = local.records().damages();
-        return !local.recovering().mayLack(hash)
-                && (damages.count() == damagesBefore
-                        || damages.removedSince(damagesBefore, List.of(hash)).isEmpty());
     }
 
     private void refused(NodeId voter, PeerReply.@Nullable Refusal refusal) {

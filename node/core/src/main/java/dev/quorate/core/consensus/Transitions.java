@@ -26,10 +26,12 @@ final class Transitions {
 
     private final LocalReplica local;
     private final ValueCompression compression;
+    private final IndexUpkeep indexes;
     private final RecordTransitions records;
     private final StepTransitions steps;
 
-    Transitions(LocalReplica local, ValueCompression compression) {
+    Transitions(LocalReplica local, ValueCompression compression, IndexUpkeep indexes) {
+        this.indexes = indexes;
         this.local = local;
         this.compression = compression;
         this.records = new RecordTransitions(local, this);
@@ -62,6 +64,10 @@ final class Transitions {
     Result<RegisterState> apply(RegisterOperation operation, RegisterState state, long version, long nowMillis) {
         if (state.intent() != null && operation.waitsFor(state.intent())) {
             return Result.of(state);
+        }
+        if (operation instanceof RegisterOperation.Reindex reindex) {
+            Failure objection = indexes.objectionToReindex(reindex, state);
+            return objection == null ? Result.of(state) : Result.failed(objection);
         }
         if (operation instanceof RegisterOperation.ApplyStep take) {
             return steps.apply(take.key(), take.step(), state, version, nowMillis);
@@ -109,7 +115,10 @@ final class Transitions {
             // A touch keeps the version, so it may have come after the read whose expiry this write keeps.
             expiry = Math.max(expiry, state.expiryMillis());
         }
-        return written(write, state, command.value(), expiry, version);
+        Failure objection = local.keyspace().indexesOf(command.key().bucketId()).isEmpty()
+                ? null
+                : indexes.objectionToValue(command.key(), command.kind(), command.value());
+        return objection == null ? written(write, state, command.value(), expiry, version) : Result.failed(objection);
     }
 
     /**

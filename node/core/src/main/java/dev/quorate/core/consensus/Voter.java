@@ -130,6 +130,12 @@ final class Voter {
                     ? PeerReply.Refusal.STALE_RING
                     : PeerReply.Refusal.NOT_READY;
         }
+        // The build may have passed this key, and the state lacks its entries (indexes.md IX8).
+        if (request.object() != null
+                && request.indexesSince()
+                        < local.keyspace().indexesOf(request.key().bucketId()).sinceRing()) {
+            return PeerReply.Refusal.STALE_RING;
+        }
         if (local.refusesAsOld(request.asOf())) {
             return PeerReply.Refusal.EXPIRED;
         }

@@ -1,6 +1,9 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.coordination.feed.ChangeCoordinator;
+import dev.quorate.core.coordination.index.FieldReader;
+import dev.quorate.core.coordination.index.IndexWrites;
+import dev.quorate.core.coordination.index.Indexes;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.query.QueryCoordinator;
 import dev.quorate.core.coordination.quorum.AnswerSize;
@@ -29,6 +32,7 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
@@ -89,6 +93,8 @@ public final class Coordinator {
     private final RegisterCoordinator registers;
     private final ScanCoordinator scans;
     private final QueryCoordinator queries;
+    private final IndexWrites indexWrites;
+    private final Indexes indexes;
     private final QueryPages queryPages;
     private final SpanPages spanPages;
     private final Forwarder forwarder;
@@ -108,6 +114,8 @@ public final class Coordinator {
             Capacity capacity,
             BackgroundThrottle throttle,
             ValueCompression compression,
+            FieldReader fields,
+            OwnNode own,
             Bytes clusterKey) {
         this.local = local;
         this.node = local.node();
@@ -128,12 +136,15 @@ public final class Coordinator {
         this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, quorums, ranking);
         this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, quorums, reads, ledger);
         this.forwarder = new Forwarder(local, datacenter, ranking);
+        this.indexWrites = new IndexWrites(local, replicaSide, reads, forwarder, capacity, fields, compression, own);
         this.registers = new RegisterCoordinator(
-                local, replicaSide.rescue(), capacity, reads, compression, forwarder, ranking, ledger);
+                local, replicaSide.rescue(), capacity, reads, compression, indexWrites, forwarder, ranking, ledger);
         monitor.onTick(registers::review);
         this.scans =
                 new ScanCoordinator(local, gate, registers, datacenter, capacity, throttle, new ScanToken(clusterKey));
         this.queries = new QueryCoordinator(local, gate, capacity, quorums, reads, registers, forwarder, ranking);
+        this.indexes = new Indexes(
+                local, gate, capacity, indexWrites, forwarder, registers, queries, scans.ofAllOwners(own), own);
         this.queryPages = new QueryPages(local, capacity, replicaSide.rescue());
         this.spanPages = new SpanPages(local, capacity, replicaSide.rescue());
         this.asFallback =
@@ -214,6 +225,17 @@ public final class Coordinator {
         if (!refusesUntimed(!node.time().isKnown(), done)) {
             queries.query(query, own, timeout, dated.ofQuery(done));
         }
+    }
+
+    public void queryIndex(
+            ClientIndexQuery query, Duration timeout, Consumer<Result<ClientIndexQuery.IndexAnswer>> done) {
+        if (!refusesUntimed(!node.time().isKnown(), done)) {
+            indexes.query(query, timeout, dated.ofIndexQuery(done));
+        }
+    }
+
+    public Indexes indexes() {
+        return indexes;
     }
 
     /**
@@ -528,9 +550,12 @@ public final class Coordinator {
      */
     private boolean needsLaterRing(PeerRequest.Keyed request, KeyHash hash) {
         return request.rowEpoch() > ownership.rowEpoch(hash)
+                || request instanceof PeerRequest.Reindex reindex
+                        && !local.keyspace().knowsBucketOf(new Key(reindex.indexId(), Bytes.EMPTY))
                 || (request instanceof PeerRequest.Replicate sent && sent.asOf() > node.asOf()
                                 || request instanceof PeerRequest.Offer offer
                                         && offer.write().asOf() > node.asOf()
+                                || request instanceof PeerRequest.StoreEntry entry && entry.asOf() > node.asOf()
                                 || request instanceof PeerRequest.Vote vote && vote.asOf() > node.asOf())
                         && node.ring().state().version().isFirst();
     }
@@ -539,6 +564,7 @@ public final class Coordinator {
         if (request instanceof PeerRequest.ForwardGet get && clockGate.refuses(get.command())
                 || request instanceof PeerRequest.ForwardWrite && clockGate.refusesWrites()
                 || request instanceof PeerRequest.TakeStep && clockGate.refusesWrites()
+                || request instanceof PeerRequest.Reindex && clockGate.refusesWrites()
                 || request instanceof PeerRequest.Vote && clockGate.refuses(request.key())) {
             answer.accept(PeerReply.Refused.NOT_READY);
         } else if (request instanceof PeerRequest.Replicate replicate) {
@@ -557,6 +583,12 @@ public final class Coordinator {
             registers.vote(vote, hash, answer);
         } else if (request instanceof PeerRequest.TakeStep take) {
             takeStep(take, hash, timeout, answer);
+        } else if (request instanceof PeerRequest.StoreEntry entry) {
+            indexWrites.store(entry, hash, timeout, answer);
+        } else if (request instanceof PeerRequest.Reindex reindex) {
+            if (ownsOrRefuses(reindex, hash, answer)) {
+                registers.reindexHere(reindex, hash, timeout, answer);
+            }
         } else if (request instanceof PeerRequest.Inspect inspect) {
             replicaSide.inspect(inspect.key(), answer);
         } else if (request instanceof PeerRequest.ForwardGet get) {

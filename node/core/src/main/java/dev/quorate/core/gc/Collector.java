@@ -3,6 +3,7 @@ package dev.quorate.core.gc;
 import dev.quorate.core.gc.CollectionPace.Volume;
 import dev.quorate.core.gc.ScanSchedule.ScanScope;
 import dev.quorate.core.link.Links;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
@@ -56,7 +57,13 @@ public final class Collector {
         boolean sweeps(StoredRecord unsettled, int eligibleBeforeSeconds);
     }
 
+    /** Deletes the entries that expired values have in indexes. */
+    public interface ExpiryReads {
+        void read(List<Key> expired, Runnable done);
+    }
+
     private final LocalReplica local;
+    private final ExpiryReads expiryReads;
     private final TransactionSweep transactions;
     private final NodeContext node;
     private final LifecycleConfig config;
@@ -77,7 +84,9 @@ public final class Collector {
             BackgroundThrottle throttle,
             ScanRates rates,
             OwnNode own,
-            TransactionSweep transactions) {
+            TransactionSweep transactions,
+            ExpiryReads expiryReads) {
+        this.expiryReads = expiryReads;
         this.transactions = transactions;
         this.local = local;
         this.node = local.node();
@@ -160,7 +169,8 @@ public final class Collector {
         }
         int eligibleBeforeSeconds =
                 (int) Math.max(0, local.nowSeconds() - config.ripening().toSeconds());
-        ExpiryScan scan = new ExpiryScan(context, folding, transactions, schedule.next(scope(), eligibleBeforeSeconds));
+        ExpiryScan scan = new ExpiryScan(
+                context, folding, transactions, expiryReads, schedule.next(scope(), eligibleBeforeSeconds));
         CollectionRun.start(context, scan, new RunReview(scan));
     }
 

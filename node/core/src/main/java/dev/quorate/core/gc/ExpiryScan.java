@@ -3,6 +3,7 @@ package dev.quorate.core.gc;
 import dev.quorate.core.gc.ScanSchedule.ScanPlan;
 import dev.quorate.core.gc.ScanSchedule.ScanResult;
 import dev.quorate.core.gc.ScanSchedule.ScanScope;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -16,8 +17,10 @@ import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.StoredRecord;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,9 @@ final class ExpiryScan {
     private final Lifetimes lifetimes;
     private final CounterFolding folding;
     private final Collector.TransactionSweep transactions;
+    private final Collector.ExpiryReads expiryReads;
+    // Of the present page.
+    private final List<Key> expiredWithEntries = new ArrayList<>();
     private final CollectionPace pace;
     private final ScanPlan plan;
     private final LocalKeys localKeys;
@@ -65,7 +71,12 @@ final class ExpiryScan {
     private long bytesForLinks;
 
     ExpiryScan(
-            CollectionContext context, CounterFolding folding, Collector.TransactionSweep transactions, ScanPlan plan) {
+            CollectionContext context,
+            CounterFolding folding,
+            Collector.TransactionSweep transactions,
+            Collector.ExpiryReads expiryReads,
+            ScanPlan plan) {
+        this.expiryReads = expiryReads;
         this.transactions = transactions;
         this.local = context.members().local();
         this.node = local.node();
@@ -186,7 +197,12 @@ final class ExpiryScan {
                 local,
                 entries.stream().map(DueTable.Reminder::hash).toList(),
                 (index, lookup) -> meet(entries.get(index), lookup),
-                next);
+                () -> {
+                    List<Key> expired = List.copyOf(expiredWithEntries);
+                    expiredWithEntries.clear();
+                    // A fixed number of reads for each run would be a rate above which the disk fills.
+                    expiryReads.read(expired, next);
+                });
     }
 
     private boolean isWorthALookUp(DueTable.Reminder entry) {
@@ -214,7 +230,7 @@ final class ExpiryScan {
                 && !isForgottenLater(record)
                 && !lifetimes.isKeptForFeed(record)) {
             if (takes(entry, record)) {
-                add(entry, record, new KeyDigest(entry.hash(), local.tree().digest(entry.hash(), record.object())));
+                gatherEnded(entry, record);
             } else if (waitsForALink(record) && entry.seconds() >= plan.seenBeforeSeconds()) {
                 bytesForLinks += record.size();
             }
@@ -232,6 +248,18 @@ final class ExpiryScan {
             leaveOpen(entry);
             oldestRefusedSeconds = Math.min(oldestRefusedSeconds, entry.seconds());
             oldestLeftSeconds = Math.min(oldestLeftSeconds, entry.seconds());
+        }
+    }
+
+    /** An expired value may still have entries in indexes. It is read first, and a later scan takes its tombstone (indexes.md IX7). */
+    private void gatherEnded(DueTable.Reminder entry, StoredRecord record) {
+        if (!local.keyspace().indexesOf(record.key().bucketId()).isEmpty()
+                && RegisterState.of(record.object()).isPresent()) {
+            handled++;
+            leaveOpen(entry);
+            expiredWithEntries.add(record.key());
+        } else {
+            add(entry, record, new KeyDigest(entry.hash(), local.tree().digest(entry.hash(), record.object())));
         }
     }
 

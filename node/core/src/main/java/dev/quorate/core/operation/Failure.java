@@ -61,7 +61,10 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
         /** Every replica that could answer holds a damaged record. */
         RECORD_CORRUPT(true),
         /** The deadline passed, or the coordinator's answer was lost: a write may or may not have been applied. */
-        DEADLINE(false);
+        DEADLINE(false),
+        INDEX_NOT_FOUND(true),
+        /** The index is being built, so a query could miss keys. */
+        INDEX_NOT_READY(true);
 
         private final boolean nothingWritten;
 

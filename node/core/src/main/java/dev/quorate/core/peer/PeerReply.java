@@ -208,6 +208,13 @@ public sealed interface PeerReply {
         public static final WokenUp INSTANCE = new WokenUp();
     }
 
+    /** To {@link PeerRequest.AskBuilds}: those that the receiver runs. */
+    record BuildsReported(List<BuildProgress> builds) implements PeerReply {
+        public BuildsReported {
+            builds = List.copyOf(builds);
+        }
+    }
+
     /** To {@link PeerRequest.CountLocks}. */
     record LocksCounted(LockCensus.MemberLocks locks) implements PeerReply {}
 

@@ -371,9 +371,16 @@ public sealed interface PeerRequest {
      * @param object a promise for a prepare, a state for an accept, null for a read
      * @param knownBallot the receiver sends its state only if that has a higher ballot
      * @param addsValue whether a full disk refuses it
+     * @param indexesSince the ring of the bucket's newest index, as the sender knew it when it computed the entries (indexes.md IX8)
      */
     record Vote(
-            Key key, @Nullable VersionedObject object, long rowEpoch, long asOf, long knownBallot, boolean addsValue)
+            Key key,
+            @Nullable VersionedObject object,
+            long rowEpoch,
+            long asOf,
+            long knownBallot,
+            boolean addsValue,
+            long indexesSince)
             implements Keyed {
         public static final long BALLOTS_ONLY = Long.MAX_VALUE;
 
@@ -405,6 +412,32 @@ public sealed interface PeerRequest {
         public long valueBytes() {
             return step.valueBytes();
         }
+    }
+
+    /**
+     * As an owner of this entry of an index, merge it, bring it to the others, and answer when a majority has synced it (indexes.md IX2).
+     *
+     * @param asOf as in {@link Replicate}
+     * @param forBuild storage under pressure refuses it before the writes of clients
+     */
+    record StoreEntry(Key key, VersionedObject object, long rowEpoch, long asOf, boolean forBuild) implements Keyed {
+        @Override
+        public long valueBytes() {
+            return object.valueBytes();
+        }
+    }
+
+    /**
+     * As an owner of the key, have its state accepted unchanged, and correct that index on the way (indexes.md IX5, IX9). The answer is a {@link
+     * PeerReply.ForwardedGet}, which has the value only for a build.
+     *
+     * @param staleEntry the key of an entry to delete unless the chosen state has it; empty for a build, which stores all entries of the state
+     */
+    record Reindex(Key key, long rowEpoch, int indexId, Bytes staleEntry) implements Keyed {}
+
+    /** Say how far your builds of indexes are. */
+    record AskBuilds() implements PeerRequest {
+        public static final AskBuilds INSTANCE = new AskBuilds();
     }
 
     /** Coordinate this write: the sender does not own the key. */
@@ -449,7 +482,7 @@ public sealed interface PeerRequest {
 
         /** The same filters for these ranges. */
         public ScanSlots over(List<ScanRange> ranges) {
-            return new ScanSlots(ranges, bucketId, prefix, keysOnly, maxKeys);
+            return new ScanSlots(ranges, bucketId, prefix, keysOnly, maxKeys, 0);
         }
     }
 
@@ -457,8 +490,10 @@ public sealed interface PeerRequest {
      * As one {@link ScanPage} for each range, but the ranges of one event loop share the limits of one answer.
      *
      * @param ranges ascending and without overlap, from 1 to {@link #MAX_RANGES}
+     * @param indexesSince for the build of an index, as in a {@link Vote}: a receiver that lacks that ring reads nothing. Otherwise 0
      */
-    record ScanSlots(List<ScanRange> ranges, int bucketId, Bytes prefix, boolean keysOnly, int maxKeys)
+    record ScanSlots(
+            List<ScanRange> ranges, int bucketId, Bytes prefix, boolean keysOnly, int maxKeys, long indexesSince)
             implements PeerRequest {
         public static final int MAX_RANGES = 1024;
 
@@ -467,7 +502,11 @@ public sealed interface PeerRequest {
         }
 
         public ScanSlots over(List<ScanRange> others) {
-            return new ScanSlots(others, bucketId, prefix, keysOnly, maxKeys);
+            return new ScanSlots(others, bucketId, prefix, keysOnly, maxKeys, indexesSince);
+        }
+
+        public ScanSlots knowingIndexesOf(long ring) {
+            return new ScanSlots(ranges, bucketId, prefix, keysOnly, maxKeys, ring);
         }
     }
 

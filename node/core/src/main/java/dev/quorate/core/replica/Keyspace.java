@@ -7,6 +7,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.SipHash;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.CurrentRing;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The buckets of the present ring with the dictionaries of the configuration, and the hash that places their keys. Confined to the event loop. */
@@ -31,6 +33,8 @@ public final class Keyspace {
     // Of every bucket that a ring has named, empty for none. Operations under way still need it if a recovered ring
     // lacks their bucket.
     private final SortedMap<Integer, Bytes> separators = new TreeMap<>();
+    // By the id of an index, the bucket that has it.
+    private final SortedMap<Integer, Bucket> indexed = new TreeMap<>();
     private final List<Bucket> configured;
     private final Bytes hashSeed;
     private final KeyHasher hasher;
@@ -59,26 +63,30 @@ public final class Keyspace {
         lastFound = null;
         byId.clear();
         byName.clear();
-        catalog.buckets().forEach(bucket -> separators.put(bucket.id(), bucket.separator()));
+        indexed.clear();
+        List<Bucket> entryBuckets = catalog.entryBuckets();
+        List<Bucket> all =
+                Stream.concat(catalog.buckets().stream(), entryBuckets.stream()).toList();
+        all.forEach(bucket -> separators.put(bucket.id(), bucket.separator()));
         separators.putAll(catalog.droppedSeparators());
-        groupedIds = Collections.unmodifiableSet(new TreeSet<>(catalog.buckets().stream()
-                .filter(Bucket::isGrouped)
-                .map(Bucket::id)
-                .toList()));
+        groupedIds = Collections.unmodifiableSet(new TreeSet<>(
+                all.stream().filter(Bucket::isGrouped).map(Bucket::id).toList()));
         catalog.buckets().forEach(bucket -> byId.put(bucket.id(), bucket));
         configured.forEach(own -> byId.computeIfPresent(
                 own.id(), (id, bucket) -> bucket.compresses() ? bucket : bucket.withDictionary(own.dictionary())));
         SortedMap<Integer, Long> digestById = new TreeMap<>();
         for (Bucket bucket : byId.values()) {
             byName.put(bucket.name(), bucket);
+            bucket.indexes().all().forEach(index -> indexed.put(index.id(), bucket));
             if (!bucket.local()) {
                 digestById.put(bucket.id(), digestOf(bucket));
             }
         }
         digests = Collections.unmodifiableSortedMap(digestById);
+        // These have no name by which a client could reach them, and nor have the records of transactions.
+        entryBuckets.forEach(bucket -> byId.put(bucket.id(), bucket));
         idTakenFromTransactions = TransactionBuckets.takenIn(catalog);
         if (idTakenFromTransactions.isEmpty()) {
-            // These have no name by which a client could reach them.
             for (Bucket bucket : TransactionBuckets.of(ring)) {
                 byId.put(bucket.id(), bucket);
                 separators.put(bucket.id(), Bytes.EMPTY);
@@ -125,6 +133,26 @@ public final class Keyspace {
 
     public boolean isTransactionRecord(Key key) {
         return idTakenFromTransactions.isEmpty() && TransactionBuckets.isReserved(key.bucketId());
+    }
+
+    /** The bucket that has the index with this id; null if there is no such index. */
+    public @Nullable Bucket indexedBy(int indexId) {
+        return indexed.isEmpty() ? null : indexed.get(indexId);
+    }
+
+    public boolean isIndexEntry(Key key) {
+        return indexedBy(key.bucketId()) != null;
+    }
+
+    /** An unknown or dropped bucket has none. */
+    public BucketIndexes indexesOf(int bucketId) {
+        Bucket bucket = lastFound != null && lastFound.id() == bucketId ? lastFound : byId.get(bucketId);
+        return bucket == null ? BucketIndexes.NONE : bucket.indexes();
+    }
+
+    /** The internal buckets of all indexes. */
+    public List<Bucket> entryBuckets() {
+        return catalog.entryBuckets();
     }
 
     public boolean isDropped(Key key) {

@@ -18,6 +18,7 @@ import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.ObjectDigest;
+import dev.quorate.core.storage.RemovalLog;
 import dev.quorate.core.storage.ReplicaTable;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
@@ -174,6 +175,14 @@ public final class LocalReplica {
     /** False only if the cluster seems to be empty: a node without slots cannot tell. */
     public boolean mayHoldRecords() {
         return holdsRecords() || node.table().slotsOf(node.self()) == 0;
+    }
+
+    /** Whether this node may have lost the record since it had counted so many {@link ReplicaTable#damages damages}. */
+    public boolean mayHaveLost(KeyHash hash, long damagesBefore) {
+        RemovalLog damages = records().damages();
+        return recovering().mayLack(hash)
+                || damages.count() != damagesBefore
+                        && !damages.removedSince(damagesBefore, List.of(hash)).isEmpty();
     }
 
     /** Whether an object that was read under that ring must not be stored. Ask inside the update: the floor may rise while that waits for its read. */

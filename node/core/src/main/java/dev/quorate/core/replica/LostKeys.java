@@ -227,11 +227,13 @@ public final class LostKeys implements SoleCopies {
         return node.table().owners(slot).get(0).equals(node.self());
     }
 
-    /** A lost record of a transaction must not count as absent either, or its locks would be dropped. */
+    /** A lost record of a transaction must not count as absent either, or its locks would be dropped. A lost entry of an index would hide its key. */
     private Stream<Bucket> soleBuckets() {
-        return Stream.concat(
-                        local.keyspace().buckets().stream(),
-                        TransactionBuckets.inUse(node.ring().state()).stream())
+        return Stream.of(
+                        local.keyspace().buckets(),
+                        local.keyspace().entryBuckets(),
+                        TransactionBuckets.inUse(node.ring().state()))
+                .flatMap(List::stream)
                 .filter(bucket -> bucket.n() == 1);
     }
 

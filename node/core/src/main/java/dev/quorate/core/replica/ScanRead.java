@@ -19,6 +19,7 @@ import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -154,6 +155,11 @@ final class ScanRead {
     }
 
     private @Nullable Refusal refusalOf(int index) {
+        // An owner that lacks the index could still accept a state without its entries (indexes.md IX9).
+        if (request.indexesSince()
+                > local.keyspace().indexesOf(request.bucketId()).sinceRing()) {
+            return Refusal.NOT_READY;
+        }
         ScanRange range = ranges.get(index);
         return ScanPages.refusal(
                 local, request.bucketId(), new HashRange(range.first(), range.last()), range.rowEpoch());
@@ -209,7 +215,7 @@ final class ScanRead {
                 rebuildDamagedLeaves(entries);
                 return false;
             }
-            if (matches(record.key())) {
+            if (matches(record.key()) && !IndexEntry.isEntry(record.object())) {
                 VersionedObject object = local.changes().toScan(record);
                 records.add(new KeyedObject(
                         record.key(), request.keysOnly() ? object.map(ScanPages::withoutValue) : object));

@@ -7,8 +7,8 @@ import dev.quorate.core.runtime.Metrics;
 import java.time.Duration;
 
 /**
- * Keeps the records of transactions unchanged on one shard while the parts of a snapshot are cut, and knows whether that has worked (transactions.md M12).
- * Confined to the event loop.
+ * Keeps the records of transactions and the entries of indexes unchanged on one shard while the parts of a snapshot are cut, and knows whether that has
+ * worked (transactions.md M12, indexes.md IX10). Confined to the event loop.
  */
 public final class SnapshotHold {
     private final Clock clock;
@@ -55,12 +55,16 @@ public final class SnapshotHold {
     }
 
     public boolean refuses(Key key) {
-        return !released && keyspace.isTransactionRecord(key) && clock.nanos() - untilNanos < 0;
+        return !released && covers(key) && clock.nanos() - untilNanos < 0;
+    }
+
+    private boolean covers(Key key) {
+        return keyspace.isTransactionRecord(key) || keyspace.isIndexEntry(key);
     }
 
     /** For every record that is stored, in whichever way. */
     void stored(Key key) {
-        if (keyspace.isTransactionRecord(key)) {
+        if (covers(key)) {
             storedSinceStart = true;
             if (!released && !broken) {
                 broken = true;

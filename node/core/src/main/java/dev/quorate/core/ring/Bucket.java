@@ -5,6 +5,7 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Mode;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A bucket and its defaults.
@@ -44,7 +45,8 @@ public record Bucket(
         int shareGroup,
         boolean local,
         ChangeFeed feed,
-        Bytes separator) {
+        Bytes separator,
+        BucketIndexes indexes) {
     /** The effect of a write without a context on the values that the key has. */
     public enum BlindWrites {
         /** Replaces them, so that {@code put a; put b; get} gives b. */
@@ -107,7 +109,8 @@ public record Bucket(
                 0,
                 false,
                 ChangeFeed.OFF,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                BucketIndexes.NONE);
     }
 
     /** Without expiry, as in the configuration. */
@@ -175,6 +178,11 @@ public record Bucket(
                 separator.isEmpty() || !name.equals(DEFAULT_NAME),
                 "the bucket '%s' cannot have a separator, since it takes every key; create a bucket with another name",
                 name);
+        Check.argument(
+                type == BucketType.LINEARIZABLE || indexes.equals(BucketIndexes.NONE),
+                "bucket '%s': only the type linearizable has indexes, not %s",
+                name,
+                type.text());
         long highestFirst = type == BucketType.LINEARIZABLE ? MAX_FIRST_VERSION : 0;
         Check.argument(
                 firstVersion >= 0 && firstVersion <= highestFirst,
@@ -256,6 +264,15 @@ public record Bucket(
         return with(copy -> copy.separator = other);
     }
 
+    public Bucket withIndexes(BucketIndexes other) {
+        return with(copy -> copy.indexes = other);
+    }
+
+    /** The internal buckets of its indexes. */
+    public Stream<Bucket> entryBuckets() {
+        return indexes.all().stream().map(index -> index.entryBucket(this));
+    }
+
     public Bucket withId(int other) {
         return with(copy -> copy.id = other);
     }
@@ -295,7 +312,8 @@ public record Bucket(
                 copy.shareGroup,
                 copy.local,
                 copy.feed,
-                copy.separator);
+                copy.separator,
+                copy.indexes);
     }
 
     /** The components of this record, to be changed by name. */
@@ -318,5 +336,6 @@ public record Bucket(
         boolean local = local();
         ChangeFeed feed = feed();
         Bytes separator = separator();
+        BucketIndexes indexes = indexes();
     }
 }

@@ -34,6 +34,14 @@ public record BucketCatalog(
     /** Above the ids that people write into a configuration: a bucket that was taken out of one may have left records. */
     private static final int FIRST_CREATED_ID = 1000;
 
+    /** Far from the ids of buckets, so an index never takes one that a linked cluster would choose. */
+    private static final int FIRST_INDEX_ID = 0x7000_0000;
+
+    /** Each generation of the ring has its own ids of indexes, since the lost voters may have given out others, whose entries remain. */
+    private static final int INDEX_IDS_OF_A_GENERATION = 1 << 16;
+
+    private static final int GENERATIONS = 1 << 11;
+
     public BucketCatalog {
         buckets = buckets.stream().sorted(Comparator.comparingInt(Bucket::id)).toList();
 
@@ -45,13 +53,28 @@ public record BucketCatalog(
                 .map(Bucket::id)
                 .filter(alwaysLocal::contains)
                 .toList()));
+        List<Integer> ids = Stream.concat(idsOf(buckets), dropped.stream()).toList();
         Check.argument(
-                Stream.concat(buckets.stream().map(Bucket::id), dropped.stream())
-                                        .distinct()
-                                        .count()
-                                == buckets.size() + dropped.size()
+                ids.stream().distinct().count() == ids.size()
                         && buckets.stream().map(Bucket::name).distinct().count() == buckets.size(),
                 "two buckets have the same id or name");
+    }
+
+    /** Of these buckets and their indexes. */
+    private static Stream<Integer> idsOf(List<Bucket> buckets) {
+        return buckets.stream()
+                .flatMap(bucket -> Stream.concat(
+                        Stream.of(bucket.id()), bucket.indexes().all().stream().map(Index::id)));
+    }
+
+    /** Counts each index as a bucket. */
+    public int size() {
+        return (int) idsOf(buckets).count();
+    }
+
+    /** The internal buckets of all indexes. */
+    public List<Bucket> entryBuckets() {
+        return buckets.stream().flatMap(Bucket::entryBuckets).toList();
     }
 
     public BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
@@ -82,8 +105,15 @@ public record BucketCatalog(
         return new BucketCatalog(buckets, dropped, droppedFirstVersion, droppedSeparators, new TreeSet<>());
     }
 
-    /** By id, of the present and the dropped buckets that have one. */
+    /** By id, of the present and the dropped buckets that have one, with the internal ones. */
     public SortedMap<Integer, Bytes> separators() {
+        SortedMap<Integer, Bytes> all = storedSeparators();
+        buckets.forEach(bucket -> bucket.indexes().all().forEach(index -> all.put(index.id(), Index.SEPARATOR)));
+        return all;
+    }
+
+    /** Without those that follow from the present indexes. */
+    SortedMap<Integer, Bytes> storedSeparators() {
         SortedMap<Integer, Bytes> all = new TreeMap<>(droppedSeparators);
         buckets.stream().filter(Bucket::isGrouped).forEach(bucket -> all.put(bucket.id(), bucket.separator()));
         return all;
@@ -110,7 +140,17 @@ public record BucketCatalog(
     }
 
     public boolean wasUsed(int id) {
-        return isDropped(id) || buckets.stream().anyMatch(bucket -> bucket.id() == id);
+        return isDropped(id) || idsOf(buckets).anyMatch(present -> present == id);
+    }
+
+    /** The lowest id for an index in that generation of the ring that is at least {@code from}, and was never used. */
+    public int nextIndexId(int generation, int from) {
+        int id = Math.max(from, FIRST_INDEX_ID + generation % GENERATIONS * INDEX_IDS_OF_A_GENERATION);
+        SortedSet<Integer> present = new TreeSet<>(idsOf(buckets).toList());
+        while (isDropped(id) || present.contains(id)) {
+            id++;
+        }
+        return id;
     }
 
     public int nextId() {
@@ -126,12 +166,26 @@ public record BucketCatalog(
         return withBuckets(Stream.concat(except(bucket.id()), Stream.of(bucket)).toList());
     }
 
+    /** Drops the bucket with its indexes. */
     public BucketCatalog without(int id) {
+        List<Bucket> gone = buckets.stream().filter(bucket -> bucket.id() == id).toList();
+        return dropping(
+                Stream.concat(Stream.of(id), idsOf(gone)).distinct().toList(),
+                except(id).toList());
+    }
+
+    /** @param bucket as this catalog has it */
+    public BucketCatalog withoutIndex(Bucket bucket, int indexId) {
+        return dropping(
+                List.of(indexId), with(bucket.withIndexes(bucket.indexes().without(indexId))).buckets);
+    }
+
+    private BucketCatalog dropping(List<Integer> ids, List<Bucket> remaining) {
         SortedMap<Integer, Bytes> kept = separators();
-        kept.keySet().removeIf(other -> other != id && !isDropped(other));
+        kept.keySet().removeIf(other -> !ids.contains(other) && !isDropped(other));
         return new BucketCatalog(
-                except(id).toList(),
-                Stream.concat(dropped.stream(), Stream.of(id)).toList(),
+                remaining,
+                Stream.concat(dropped.stream(), ids.stream()).toList(),
                 droppedFirstVersion,
                 kept,
                 alwaysLocal);

@@ -18,6 +18,8 @@ public enum Feature {
     WAKE_UPS(12),
     /** A step of a scan sends each owner one request for all its slots. */
     SCANS_BY_OWNER(12),
+    /** A linearizable bucket may have secondary indexes. */
+    INDEXES(12),
     /** A counter keeps the number of a put apart from its increments. */
     COUNTER_BASES(12),
     /** A transaction locks its keys before it has a record, and is answered when that is chosen. */

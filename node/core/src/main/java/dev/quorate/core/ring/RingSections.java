@@ -34,6 +34,7 @@ final class RingSections {
     private static final int REPLACEMENTS = 14;
     private static final int ALWAYS_LOCAL = 15;
     private static final int HELD_FEEDS = 16;
+    private static final int INDEXES = 17;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -119,6 +120,11 @@ final class RingSections {
             out.varint(HELD_FEEDS);
             out.sized(heldFeeds);
         }
+        Bytes indexes = otherBuckets ? IndexCodec.encode(state.buckets()) : Bytes.EMPTY;
+        if (!indexes.isEmpty()) {
+            out.varint(INDEXES);
+            out.sized(indexes);
+        }
     }
 
     /** Reads to the end of the input. */
@@ -126,7 +132,7 @@ final class RingSections {
         BucketCatalog formerBuckets = edit.buckets;
         boolean hasBuckets = false;
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, HELD_FEEDS, "section");
+            tag = in.intBetween(tag + 1, INDEXES, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -148,6 +154,7 @@ final class RingSections {
                 case REPLACEMENTS -> edit.replacements(replacements(section));
                 case ALWAYS_LOCAL -> edit.buckets(withAlwaysLocal(edit.buckets, section));
                 case HELD_FEEDS -> edit.buckets(ChangeFeedCodec.decode(section, edit.buckets, true));
+                case INDEXES -> edit.buckets(IndexCodec.decode(section, edit.buckets));
                 default -> throw in.malformed("section " + tag);
             }
             section.end();

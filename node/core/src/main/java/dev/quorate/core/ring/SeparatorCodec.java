@@ -14,7 +14,7 @@ final class SeparatorCodec {
     /** Empty if no bucket has ever had a separator. */
     static Bytes encode(BucketCatalog catalog) {
         ByteWriter out = new ByteWriter(32);
-        catalog.separators().forEach((id, separator) -> {
+        catalog.storedSeparators().forEach((id, separator) -> {
             out.varint(id);
             out.varint(Byte.toUnsignedInt(separator.at(0)));
         });

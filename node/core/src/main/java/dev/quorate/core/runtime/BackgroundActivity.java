@@ -5,6 +5,7 @@ public enum BackgroundActivity {
     CHANGES("reading the change log, and logging expiries"),
     COLLECTION("collection of tombstones"),
     HINT_DELIVERY("sending hints"),
+    INDEX_BUILD("builds of indexes"),
     LINK_COMPARISON("comparisons with linked clusters"),
     RECOVERY("fetching the data of recovering slots"),
     REPAIR("anti-entropy exchanges"),

@@ -264,7 +264,8 @@ public final class BackgroundThrottle {
     private double pressureOn(BackgroundActivity activity) {
         return switch (activity) {
             case TRANSFER_START -> clientPressure();
-            case SCAN, SCAN_READ -> hasClients() || areQueuesBusy() ? Math.max(clientPressure(), pressure()) : 0;
+            case INDEX_BUILD, SCAN, SCAN_READ ->
+                hasClients() || areQueuesBusy() ? Math.max(clientPressure(), pressure()) : 0;
             case REPAIR -> Math.max(clientPressure(), pressure());
             case CHANGES, COLLECTION, HINT_DELIVERY, LINK_COMPARISON, RECOVERY, SWEEP, TRANSFER -> pressure();
         };

@@ -213,6 +213,28 @@ public interface Storage {
             return new KeyRange(from, last);
         }
 
+        /** What remains behind that key, in one direction. A key that lies before the range leaves all of it. */
+        public KeyRange behind(Bytes passed, boolean reverse) {
+            if (!reverse) {
+                return passed.compareTo(from) < 0 ? this : after(passed);
+            }
+            return endExclusive != null && passed.compareTo(endExclusive) >= 0 ? this : before(passed);
+        }
+
+        /** The first bytes above all that begin with the prefix; null if there are none. */
+        public static @Nullable Bytes above(Bytes prefix) {
+            int length = prefix.length();
+            while (length > 0 && prefix.at(length - 1) == (byte) 0xff) {
+                length--;
+            }
+            if (length == 0) {
+                return null;
+            }
+            byte[] next = Arrays.copyOf(prefix.unsafeArray(), length);
+            next[length - 1]++;
+            return Bytes.owning(next);
+        }
+
         public boolean isEmpty() {
             return endExclusive != null && from.compareTo(endExclusive) >= 0;
         }

@@ -45,7 +45,8 @@ final class Admissions {
             String objection =
                     former.isVacant() ? null : new DiskGate(ring, down::contains, reports).objectionTo(former.id());
             if (objection == null) {
-                return new Step.To(replaceDisk(ring, newcomer.entry(former.placement(), former.status())));
+                return new Step.To(replaceDisk(ring, newcomer.entry(former.placement(), former.status()))
+                        .build());
             }
             return new Step.Not(
                     inUse(former, objection).with("confirm", "kvctl cluster vacate " + former.id() + " --unsafe"));
@@ -127,12 +128,15 @@ final class Admissions {
     }
 
     /** Gives up the member's disk. The member keeps its id and its rows for the next one. */
-    static RingState vacate(RingState ring, NodeId member) {
-        return replaceDisk(ring, Objects.requireNonNull(ring.node(member)).withoutDisk());
+    static RingState vacate(RingState ring, NodeId member, boolean acceptsLoss) {
+        RingEdit edit =
+                replaceDisk(ring, Objects.requireNonNull(ring.node(member)).withoutDisk());
+        return edit.buckets(IndexChanges.rebuilt(ring.buckets(), bucket -> acceptsLoss, edit.version()))
+                .build();
     }
 
     /** The former process may still run. Nothing that it has acknowledged or received counts under the new ring (rules.md F5). */
-    private static RingState replaceDisk(RingState ring, NodeEntry entry) {
+    private static RingEdit replaceDisk(RingState ring, NodeEntry entry) {
         NodeId id = entry.id();
         RingEdit edit = ring.edit().node(entry);
         if (entry.isVacant() || ring.isVacant(id)) {
@@ -150,6 +154,6 @@ final class Admissions {
                 edit.again(move);
             }
         }
-        return edit.build();
+        return edit;
     }
 }

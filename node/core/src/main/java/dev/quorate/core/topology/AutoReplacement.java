@@ -102,7 +102,7 @@ final class AutoReplacement {
             return waiting(moving, true);
         }
         String reason = lacks + ", and the disk of " + filling + " fills while collection waits";
-        return new Choice(new Remedy(Action.VACATE, true, reason, STATUS), Admissions.vacate(ring, member));
+        return new Choice(new Remedy(Action.VACATE, true, reason, STATUS), Admissions.vacate(ring, member, false));
     }
 
     private static Choice waiting(Objection objection, boolean needsMachine) {
@@ -238,8 +238,9 @@ final class AutoReplacement {
             }
             LossChecks checks = new LossChecks(ring, planner.buckets(ring), health, reports);
             Objection objection = unsafe ? checks.ofConfirmedLoss(member) : checks.ofAll(member);
+            boolean acceptsLoss = unsafe && checks.ofAll(member) != null;
             return objection == null
-                    ? new Step.To(Admissions.vacate(ring, member))
+                    ? new Step.To(Admissions.vacate(ring, member, acceptsLoss))
                     : new Step.Not(Rejection.of(Rejection.Reason.CHANGE_NOT_APPLICABLE)
                             .with("node", member)
                             .with("because", objection.reason()));

@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
@@ -44,11 +45,18 @@ final class BucketChanges {
         return change((ring, catalog) -> {
             Bucket present = catalog.named(asked.name());
             if (present != null) {
-                // The bucket may have got a higher first version than was asked for.
+                // The bucket may have got further indexes, and a higher first version than was asked for.
+                if (!BucketIndexes.of(present.indexes().all())
+                        .all()
+                        .containsAll(asked.indexes().all())) {
+                    return refused("bucket " + asked.name() + " exists without these indexes. Nothing was changed;"
+                            + " see 'kvctl index ls' and 'kvctl index create'");
+                }
                 Bucket settings = present.withFeed(ChangeFeed.of(present.feed().retentionSeconds()))
                         .withType(present.type(), Math.min(present.firstVersion(), asked.firstVersion()))
-                        .withShareGroup(asked.shareGroup());
-                Bucket wanted = keepsId ? asked : asked.withId(present.id());
+                        .withShareGroup(asked.shareGroup())
+                        .withIndexes(BucketIndexes.NONE);
+                Bucket wanted = (keepsId ? asked : asked.withId(present.id())).withIndexes(BucketIndexes.NONE);
                 return settings.equals(wanted) ? Step.Done.INSTANCE : refused(BucketMismatch.explain(settings, wanted));
             }
             if (keepsId && catalog.wasUsed(asked.id())) {
@@ -62,8 +70,8 @@ final class BucketChanges {
             if (asked.n() > ring.table().width()) {
                 return refused("n must be at most the ring's " + ring.table().width() + " replicas, not " + asked.n());
             }
-            if (catalog.buckets().size() >= MAX_BUCKETS
-                    || catalog.buckets().size() + catalog.dropped().size() >= MAX_IDS) {
+            if (catalog.size() >= MAX_BUCKETS
+                    || catalog.size() + catalog.dropped().size() >= MAX_IDS) {
                 return refused("a cluster has at most " + MAX_BUCKETS + " buckets, and " + MAX_IDS
                         + " with the dropped ones; use key prefixes instead");
             }
@@ -86,8 +94,10 @@ final class BucketChanges {
             Bucket created = asked.withType(asked.type(), first)
                     .withFeed(ChangeFeed.OFF.withRetention(asked.feed().retentionSeconds(), ring.version(), 0));
             int id = keepsId ? created.id() : freeId.applyAsInt(catalog);
-            BucketCatalog after = catalog.with(created.withId(id));
-            return to(ring, catalog, after.notingAlwaysLocal(List.of(id)));
+            BucketCatalog after =
+                    catalog.with(IndexChanges.withFirstIndexes(created.withId(id), catalog, ring.version()));
+            String objection = asked.indexes().isEmpty() ? null : IndexChanges.objectionTo(ring, after);
+            return objection == null ? to(ring, catalog, after.notingAlwaysLocal(List.of(id))) : refused(objection);
         });
     }
 
@@ -113,7 +123,7 @@ final class BucketChanges {
                     "id, n, type, separator and maximum TTL of a bucket never change");
             ChangeFeed feed = present.feed()
                     .withRetention(changed.feed().retentionSeconds(), ring.version(), nowSeconds.getAsInt());
-            return to(ring, catalog, catalog.with(changed.withFeed(feed)));
+            return to(ring, catalog, catalog.with(changed.withFeed(feed).withIndexes(present.indexes())));
         });
     }
 

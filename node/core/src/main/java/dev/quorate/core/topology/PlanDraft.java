@@ -150,7 +150,11 @@ final class PlanDraft {
         after.values().forEach(edit::node);
         changes.keySet().forEach(edit::unstage);
         dropped.forEach(edit::cancel);
-        BucketCatalog catalog = FeedRestarts.restarted(ring.buckets(), ring.version(), new Survivors(this)::noneLeft);
+        Survivors survivors = new Survivors(this);
+        BucketCatalog catalog = LossChanges.withFeedsRestarted(
+                IndexChanges.rebuilt(ring.buckets(), survivors::mayLackKeys, edit.version()),
+                ring.version(),
+                survivors::noneLeft);
         edit.buckets(catalog);
         if (begins != null) {
             edit.stage(StagedReplicas.NONE)

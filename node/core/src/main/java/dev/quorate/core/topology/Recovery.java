@@ -4,7 +4,9 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Ballot;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.topology.Rejection.Reason;
@@ -163,16 +165,19 @@ final class Recovery {
         return latest;
     }
 
+    private static RingState nextGeneration(RingState agreed, List<NodeId> voters) {
+        RingEdit edit = agreed.edit().newGeneration();
+        // The lost voters may have dropped an index or moved a slot, and some nodes may have followed them.
+        BucketCatalog buckets = IndexChanges.rebuilt(agreed.buckets(), bucket -> true, edit.version());
+        return edit.buckets(VersionRanges.raised(buckets))
+                .voters(voters, List.of())
+                .build();
+    }
+
     private void accept(Ballot ballot, RingState agreed, List<NodeId> voters) {
         // An earlier attempt may have begun this generation already: then this one only completes it.
         boolean begun = agreed.version().generation() == ballot.generation();
-        RingState value = begun
-                ? agreed
-                : agreed.edit()
-                        .newGeneration()
-                        .buckets(VersionRanges.raised(agreed.buckets()))
-                        .voters(voters, List.of())
-                        .build();
+        RingState value = begun ? agreed : nextGeneration(agreed, voters);
         asked = true;
         SortedSet<NodeId> accepted = new TreeSet<>();
         askAll(

@@ -80,7 +80,9 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         /** The users cannot be changed in this way; "because" has the cause and the next step. */
         USER_REFUSED,
         /** The settings of autoscaling would be invalid; "because" has the cause. */
-        SETTINGS_REFUSED
+        SETTINGS_REFUSED,
+        /** The bucket has no index of this name, or of this name and id. */
+        INDEX_UNKNOWN
     }
 
     public Rejection {

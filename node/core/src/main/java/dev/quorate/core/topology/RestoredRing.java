@@ -89,9 +89,9 @@ public final class RestoredRing {
             edit.node(home == null ? entry.with(NodeStatus.LEFT) : moved(entry, home));
         }
         taken.staged().keySet().forEach(edit::unstage);
-        BucketCatalog buckets = FeedRestarts.restarted(taken.buckets(), taken.version(), bucket -> true);
+        BucketCatalog buckets = LossChanges.withFeedsRestarted(taken.buckets(), taken.version(), bucket -> true);
         // The restored cluster must reach no other, and must order or give up no machine (rules.md B8).
-        return edit.buckets(VersionRanges.restored(buckets, fencing))
+        return edit.buckets(VersionRanges.restored(IndexChanges.withBuildsRestarted(buckets), fencing))
                 .links(taken.linksEver().stream().map(ClusterLink::removed).toList())
                 .users(taken.users().withSource(UserSource.OWN))
                 .scaling(switchedOff(taken.scaling()))

@@ -55,6 +55,11 @@ final class Survivors {
                         && holders(step, bucket.n()).isEmpty());
     }
 
+    /** Whether keys of the bucket are lost, or the operator has accepted that they may be. */
+    boolean mayLackKeys(Bucket bucket) {
+        return noneLeft(bucket) || draft.steps.stream().anyMatch(step -> step.unsafe() && step.position() < bucket.n());
+    }
+
     private List<DraftStep> shortSteps() {
         return draft.steps.stream()
                 .filter(step -> step.kind() == Move.MoveKind.RECOVER && !step.unsafe())

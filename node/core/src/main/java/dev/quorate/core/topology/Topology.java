@@ -12,6 +12,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
@@ -49,7 +50,7 @@ public final class Topology {
     private final RingHousekeeper housekeeper;
     private final List<Bucket> configured;
     private final BucketChanges bucketChanges;
-    private final FeedRestarts feedRestarts;
+    private final LossChanges lossChanges;
     private @Nullable VoteRecall recall;
     private boolean loaded;
 
@@ -59,7 +60,7 @@ public final class Topology {
         this.keeper = new RingKeeper(context);
         this.acceptor = new Acceptor(context.ring(), context.storage(), context.loop(), context.metrics());
         this.proposer = new Proposer(context, keeper, acceptor, buckets);
-        this.feedRestarts = new FeedRestarts(context, keeper, proposer);
+        this.lossChanges = new LossChanges(context, keeper, proposer);
         this.planner = new Planner(buckets);
         this.configured = List.copyOf(buckets);
         this.bucketChanges = new BucketChanges(configured, () -> nowSeconds(context));
@@ -79,16 +80,16 @@ public final class Topology {
         boolean mayHaveVoted = mayHaveVotedWithAnotherDisk(keeper.state());
         return keeper.load().thenCompose(done -> acceptor.load(mayHaveVoted)).thenRun(() -> {
             loaded = true;
-            feedRestarts.watchForLostDisk();
+            lossChanges.watchForLostDisk();
             if (acceptor.isForgetful()) {
                 recallVotes();
             }
         });
     }
 
-    /** The disk is an older copy: this node abstains until it has recalled its votes from the other voters (rules.md A22), and restarts the feeds of buckets with N=1. */
+    /** The disk is an older copy: this node abstains until it has recalled its votes from the other voters (rules.md A22), and records the loss for buckets with N=1. */
     public void distrustVotes() {
-        feedRestarts.diskLost();
+        lossChanges.diskLost();
         if (!acceptor.isForgetful()) {
             acceptor.markOutdated();
             recallVotes();
@@ -434,6 +435,26 @@ public final class Topology {
         proposer.submit(bucketChanges.update(name, settings), timeout, done);
     }
 
+    /** Writes keep the index from then on, and the leading voter builds it. */
+    public void createIndex(String bucket, Index definition, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(IndexChanges.create(bucket, definition), timeout, done);
+    }
+
+    /** Gives the index a new internal bucket, unless it has got one since it had that id. */
+    public void rebuildIndex(String bucket, String name, int id, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(IndexChanges.rebuild(bucket, name, id), timeout, done);
+    }
+
+    /** Only if the index of that name has that id. */
+    public void dropIndex(String bucket, String name, int id, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(IndexChanges.drop(bucket, name, id), timeout, done);
+    }
+
+    /** @param built the index with the progress of its build, which may make it ready */
+    public void noteIndexProgress(Index built, Consumer<ChangeOutcome> done) {
+        proposer.submit(IndexChanges.progress(built), RingHousekeeper.COMMIT_TIMEOUT, done);
+    }
+
     /** Keeps the feeds of exactly these buckets on for that backup, until it calls again or its holds lapse. */
     public void holdFeeds(long backup, List<String> buckets, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(FeedHolds.set(backup, buckets, configured, nowSeconds(context)), timeout, done);
@@ -441,20 +462,20 @@ public final class Topology {
 
     /** Makes all cursors of these buckets expire. */
     public void restartFeeds(Predicate<Bucket> hasLostKeys, Duration timeout, Consumer<ChangeOutcome> done) {
-        feedRestarts.restart(hasLostKeys, timeout, done);
+        lossChanges.restartFeeds(hasLostKeys, timeout, done);
     }
 
-    /** Call before this node gives up keys of these buckets. It restarts their feeds, and makes later versions exceed the lost ones. */
+    /** Call before this node gives up keys of these buckets. It restarts their feeds, rebuilds their indexes, and makes later versions exceed the lost ones. */
     public void prepareLoss(Predicate<Bucket> hasLostKeys, Duration timeout, Consumer<ChangeOutcome> done) {
         RingState before = keeper.state();
         if (before.buckets().buckets().stream().noneMatch(hasLostKeys.and(VersionRanges::hasVersions))) {
-            feedRestarts.restart(hasLostKeys, timeout, done);
+            lossChanges.record(hasLostKeys, timeout, done);
             return;
         }
         Duration half = timeout.dividedBy(2);
         proposer.submit(VersionRanges.leaving(before.version()), half, outcome -> {
             if (outcome instanceof ChangeOutcome.Committed) {
-                feedRestarts.restart(hasLostKeys, half, done);
+                lossChanges.record(hasLostKeys, half, done);
             } else {
                 done.accept(outcome);
             }

@@ -4,6 +4,7 @@ import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.fields.JsonFieldReader;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.ServerContext;
@@ -129,6 +130,7 @@ final class LoopAdapters {
                 context.random(),
                 storage,
                 compression,
+                new JsonFieldReader(),
                 toPeers,
                 boots,
                 metrics,

@@ -609,7 +609,7 @@ public final class NodeProcess implements AutoCloseable {
                     unfinished);
         }
         // Readers or the sweep free the keys that are left.
-        awaitZero(index -> core.shards().get(index).transactionSteps(), UNLOCK_LIMIT);
+        awaitZero(index -> core.shards().get(index).stepsAfterAnswers(), UNLOCK_LIMIT);
         onEachLoop(index -> servers.get(index).kv().endStreams());
         // So that the last outcomes leave before the connections do.
         awaitZero(index -> servers.get(index).kv().openStreams(), GOODBYE_LIMIT);

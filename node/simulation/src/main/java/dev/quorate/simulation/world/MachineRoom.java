@@ -10,6 +10,7 @@ import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.fields.JsonFieldReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -192,6 +193,7 @@ public final class MachineRoom {
                     machine.random(),
                     storage,
                     new MirroredValues(),
+                    new JsonFieldReader(),
                     network.transportOf(process),
                     boots,
                     metrics,

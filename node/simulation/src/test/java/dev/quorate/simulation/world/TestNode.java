@@ -8,6 +8,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.RandomSource;
+import dev.quorate.fields.JsonFieldReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,7 @@ public abstract class TestNode {
                 random(),
                 storage,
                 new RunLengths(),
+                new JsonFieldReader(),
                 testbed.network.transportOf(endpoint),
                 boots,
                 metrics,

@@ -158,7 +158,7 @@ class AutoReplacementTest {
     @Test
     void aVacantMemberIsReplacedWhenAMachineComes() {
         cluster(3);
-        ring = Admissions.vacate(ring, DEAD);
+        ring = Admissions.vacate(ring, DEAD, false);
         health.put(OTHER, alive(NodeCondition.FILLING));
         assertThat(choice().next()).isNull();
 
@@ -551,7 +551,7 @@ class AutoReplacementTest {
     }
 
     private void vacate(NodeId member) {
-        ring = Admissions.vacate(ring, member);
+        ring = Admissions.vacate(ring, member, false);
         health.put(member, DOWN);
     }
 

@@ -67,7 +67,7 @@ class DownTimesTest {
 
     @Test
     void aVacantMemberIsNoOtherAbsence() {
-        ring = Admissions.vacate(ring, new NodeId(5));
+        ring = Admissions.vacate(ring, new NodeId(5), false);
         set(5, Liveness.DOWN, 7);
         set(3, Liveness.DOWN, 7);
 

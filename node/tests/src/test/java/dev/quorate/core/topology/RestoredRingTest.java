@@ -130,7 +130,7 @@ class RestoredRingTest {
 
     @Test
     void aVacantMemberGetsADisk() {
-        assertThat(restored(Admissions.vacate(RING, THIRD)).withDisks())
+        assertThat(restored(Admissions.vacate(RING, THIRD, false)).withDisks())
                 .hasSize(3)
                 .contains(THIRD);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** A lost or older disk excuses a cluster only if it could not have kept its promise. */
 class LostDisksTest {
     private static final PeerRequest OF_A_KEY =
-            new PeerRequest.Vote(new Key(0, Bytes.utf8("k")), null, 0, 0, PeerRequest.Vote.BALLOTS_ONLY, false);
+            new PeerRequest.Vote(new Key(0, Bytes.utf8("k")), null, 0, 0, PeerRequest.Vote.BALLOTS_ONLY, false, 0);
 
     private final LostDisks disks = new LostDisks();
 

@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination.linearizable;
 
 import dev.quorate.core.consensus.Chosen;
+import dev.quorate.core.consensus.IndexUpkeep;
 import dev.quorate.core.consensus.RegisterOperation;
 import dev.quorate.core.consensus.Registers;
 import dev.quorate.core.coordination.read.ReadCoordinator;
@@ -70,12 +71,13 @@ public final class RegisterCoordinator {
             Capacity capacity,
             ReadCoordinator reads,
             ValueCompression compression,
+            IndexUpkeep indexes,
             Forwarder forwarder,
             OwnerRanking ranking,
             RequestLedger ledger) {
         this.local = local;
         this.node = local.node();
-        this.registers = new Registers(local, rescue, capacity, compression, ranking, reads::reachableInOrder);
+        this.registers = new Registers(local, rescue, capacity, compression, indexes, ranking, reads::reachableInOrder);
         this.waits = new IntentWaits(node, registers);
         this.forwarder = forwarder;
         this.ranking = ranking;
@@ -118,6 +120,17 @@ public final class RegisterCoordinator {
         GetCommand command = new GetCommand(key, owners.size() / 2 + 1, 0, Mode.STRICT);
         Forwarder.OwnTurn<GetAnswer> here = (left, then) -> forwarder.getAtOwnShard(command, own, left, then);
         forwarder.getInOrder(command, hash, owners, timeout, here, done);
+    }
+
+    /** As {@link #getForScan}, for keys that are seldom in doubt. So an owner first tries the read itself, which saves a hop. */
+    public void getForIndex(Key key, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        KeyHash hash = local.keyspace().hash(key);
+        if (local.range().contains(hash)) {
+            int majority = local.ownership().owners(key, hash).size() / 2 + 1;
+            get(new GetCommand(key, majority, 0, Mode.STRICT), hash, timeout, done);
+        } else {
+            getForScan(key, own, timeout, done);
+        }
     }
 
     public void write(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
@@ -205,6 +218,22 @@ public final class RegisterCoordinator {
                                 Result.of(new GetAnswer(null, chosen.report())),
                                 chosen.state().lineage()),
                         failure -> new PeerReply.ForwardedGet(Result.failed(failure)))));
+    }
+
+    public void reindexHere(PeerRequest.Reindex request, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
+        if (!serves(request.key())) {
+            answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
+            return;
+        }
+        Key stale = request.staleEntry().isEmpty() ? null : new Key(request.indexId(), request.staleEntry());
+        registers.submit(
+                new RegisterOperation.Reindex(request.key(), request.indexId(), stale),
+                request.key(),
+                hash,
+                timeout,
+                result -> answer.accept(new PeerReply.ForwardedGet(result.match(
+                        chosen -> Result.of(stale == null ? valueOf(chosen) : new GetAnswer(null, chosen.report())),
+                        Result::<GetAnswer>failed))));
     }
 
     /** Call before the first request. */

@@ -23,8 +23,20 @@ public final class RegisterScan implements PageMerge.Confirmation {
     // Only used for look-ups: its order is never visible.
     private final Map<Key, List<Ballots>> votes = new HashMap<>();
 
+    private final boolean keepsBallots;
+
     public RegisterScan(LocalReplica local) {
+        this(local, false);
+    }
+
+    private RegisterScan(LocalReplica local, boolean keepsBallots) {
         this.local = local;
+        this.keepsBallots = keepsBallots;
+    }
+
+    /** Shows a confirmed record as it is stored, and not as a get would. */
+    public static RegisterScan keepingBallots(LocalReplica local) {
+        return new RegisterScan(local, true);
     }
 
     @Override
@@ -70,7 +82,7 @@ public final class RegisterScan implements PageMerge.Confirmation {
         if (local.keyspace().bucketOf(merged.key()) == null) {
             return null;
         }
-        return votes.containsKey(merged.key())
+        return !keepsBallots && votes.containsKey(merged.key())
                 ? RegisterState.of(merged.object()).shown()
                 : merged.object();
     }

@@ -53,12 +53,12 @@ record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boole
                 null,
                 query.blockingRepair());
         GetCommand read = gate.check(get, groupHash, group);
-        KeyRange whole =
-                new KeyRange(start == null ? prefix.sortKey() : start, end == null ? above(prefix.sortKey()) : end);
+        KeyRange whole = new KeyRange(
+                start == null ? prefix.sortKey() : start, end == null ? KeyRange.above(prefix.sortKey()) : end);
         return new CheckedQuery(
                 read,
                 groupHash,
-                after == null ? whole : behind(whole, after, query.reverse()),
+                after == null ? whole : whole.behind(after, query.reverse()),
                 query.reverse(),
                 query.keysOnly() || query.countOnly());
     }
@@ -89,29 +89,6 @@ record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boole
         return split(bucket, key, field).sortKey();
     }
 
-    /** The first bytes above all that begin with the prefix; null if there are none. */
-    private static @Nullable Bytes above(Bytes prefix) {
-        int length = prefix.length();
-        while (length > 0 && prefix.at(length - 1) == (byte) 0xff) {
-            length--;
-        }
-        if (length == 0) {
-            return null;
-        }
-        byte[] next = Arrays.copyOf(prefix.unsafeArray(), length);
-        next[length - 1]++;
-        return Bytes.owning(next);
-    }
-
-    /** A sort key that lies before the range, in the direction of the query, leaves all of it. */
-    private static KeyRange behind(KeyRange range, Bytes sortKey, boolean reverse) {
-        if (!reverse) {
-            return sortKey.compareTo(range.from()) < 0 ? range : range.after(sortKey);
-        }
-        Bytes end = range.endExclusive();
-        return end != null && sortKey.compareTo(end) >= 0 ? range : range.before(sortKey);
-    }
-
     Key group() {
         return read.key();
     }
@@ -120,7 +97,7 @@ record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boole
     CheckedQuery after(Bytes key) {
         Bytes sortKey = Bytes.owning(
                 Arrays.copyOfRange(key.unsafeArray(), group().bytes().length(), key.length()));
-        return new CheckedQuery(read, groupHash, behind(sortKeys, sortKey, reverse), reverse, keysOnly);
+        return new CheckedQuery(read, groupHash, sortKeys.behind(sortKey, reverse), reverse, keysOnly);
     }
 
     /** Of whole keys, as the client gets them. */

@@ -3,12 +3,15 @@ package dev.quorate.core.coordination.query;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.quorum.QuorumSizes;
 import dev.quorate.core.coordination.quorum.TokenBucket;
+import dev.quorate.core.coordination.read.PageMerge;
 import dev.quorate.core.coordination.read.ReadCoordinator;
 import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.fitness.OwnerRanking;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientQuery.QueryAnswer;
@@ -19,8 +22,11 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.storage.Storage;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -78,6 +84,33 @@ public final class QueryCoordinator {
         }
         metrics.pages().increment();
         new QueryAttempt(this, query, checked, own, timeout, done).begin();
+    }
+
+    /** One step through a group of a bucket that clients cannot name. The bucket must exist. */
+    public void list(
+            Key group,
+            Storage.KeyRange sortKeys,
+            boolean reverse,
+            int entries,
+            OwnNode own,
+            long deadlineNanos,
+            Consumer<Result<GroupListing>> done) {
+        int r = Objects.requireNonNull(local.keyspace().bucketOf(group)).r();
+        CheckedQuery query = new CheckedQuery(
+                new GetCommand(group, r, 0, Mode.STRICT), local.keyspace().hash(group), sortKeys, reverse, false);
+        Consumer<Result<QueryStep.Covered>> stepped = result ->
+                done.accept(result.match(step -> Result.of(listing(group, step)), Result::<GroupListing>failed));
+        new QueryStep(this, query, entries, own, deadlineNanos, stepped).begin();
+    }
+
+    private static GroupListing listing(Key group, QueryStep.Covered step) {
+        Bytes last = step.coveredTo();
+        return new GroupListing(
+                step.merge().records().stream().map(PageMerge.Merged::record).toList(),
+                last.isEmpty()
+                        ? null
+                        : Bytes.owning(Arrays.copyOfRange(
+                                last.unsafeArray(), group.bytes().length(), last.length())));
     }
 
     /** Reads a key that the owners' pages do not settle, with the quorum of its query. */

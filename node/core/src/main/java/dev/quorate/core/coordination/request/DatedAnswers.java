@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination.request;
 
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan.ScannedKey;
 import dev.quorate.core.operation.Failure;
@@ -65,6 +66,13 @@ public final class DatedAnswers {
     public Consumer<Result<ClientQuery.QueryAnswer>> ofQuery(Consumer<Result<ClientQuery.QueryAnswer>> done) {
         return checking(
                 page -> page.count() > 0, Failure.Kind.NODE_STARTING, ofPage(ClientQuery.QueryAnswer::keys, done));
+    }
+
+    /** As {@link #ofQuery}, for an index. */
+    public Consumer<Result<ClientIndexQuery.IndexAnswer>> ofIndexQuery(
+            Consumer<Result<ClientIndexQuery.IndexAnswer>> done) {
+        return checking(
+                page -> page.count() > 0, Failure.Kind.NODE_STARTING, ofPage(ClientIndexQuery.IndexAnswer::keys, done));
     }
 
     /** A key that comes without its values does not show their expiry. */

@@ -108,26 +108,40 @@ public final class Forwarder {
     /** Like {@link #getInOrder}, for a key of any shard. A step is repeated and hedged like a read, or it would stay at a paused owner until its deadline. */
     public void stepInOrder(
             Key key, TransactionStep step, OwnNode own, Duration timeout, Consumer<Result<StepAnswer>> done) {
-        KeyHash hash = local.keyspace().hash(key);
-        List<NodeId> owners = ownership.owners(key, hash);
         // A record has seldom more than one proposer, so it needs no meeting point (transactions.md M9).
-        boolean ownFirst = step.isNamed() && !step.isOfKey() && !ranking.limps();
-        OwnTurn<StepAnswer> here = (left, then) -> node.ask(
-                node.self(),
+        boolean ownFirst = step.isNamed() && !step.isOfKey();
+        askInOrder(
+                epoch -> new PeerRequest.TakeStep(key, step, epoch),
+                ownFirst,
                 own,
-                new PeerRequest.TakeStep(key, step, PeerRequest.Keyed.ANY_ROW),
-                left,
-                reply -> then.accept(reply instanceof PeerReply.StepTaken taken ? taken.result() : refusedHere(reply)));
-        new Hop<>(
-                        epoch -> new PeerRequest.TakeStep(key, step, epoch),
-                        hash,
-                        owners,
-                        false,
-                        ownFirst ? Math.max(0, owners.indexOf(node.self())) : 0,
-                        timeout,
-                        done,
-                        reply -> reply instanceof PeerReply.StepTaken taken ? taken.result() : null)
-                .begin(here);
+                timeout,
+                reply -> reply instanceof PeerReply.StepTaken taken ? taken.result() : null,
+                done);
+    }
+
+    /**
+     * The same for any request that may be repeated.
+     *
+     * @param request for a row epoch
+     * @param ownFirst whether this node comes before the other owners, if it is one and fit
+     * @param reader gives null for a refusal
+     */
+    public <A> void askInOrder(
+            LongFunction<PeerRequest.Keyed> request,
+            boolean ownFirst,
+            OwnNode own,
+            Duration timeout,
+            Function<PeerReply, @Nullable Result<A>> reader,
+            Consumer<Result<A>> done) {
+        PeerRequest.Keyed here = request.apply(PeerRequest.Keyed.ANY_ROW);
+        KeyHash hash = local.keyspace().hash(here.key());
+        List<NodeId> owners = ownership.owners(here.key(), hash);
+        int start = ownFirst && !ranking.limps() ? Math.max(0, owners.indexOf(node.self())) : 0;
+        new Hop<>(request, hash, owners, false, start, timeout, done, reader)
+                .begin((left, then) -> node.ask(node.self(), own, here, left, reply -> {
+                    Result<A> result = reply == null ? null : reader.apply(reply);
+                    then.accept(result == null ? refusedHere(reply) : result);
+                }));
     }
 
     public void write(
@@ -241,8 +255,8 @@ public final class Forwarder {
             this.key = any.key();
             this.nearOnly = nearOnly;
             this.start = start;
-            this.repeatable = any instanceof PeerRequest.ForwardGet || any instanceof PeerRequest.TakeStep;
-            this.minShareNanos = any instanceof PeerRequest.TakeStep ? MIN_STEP_SHARE.toNanos() : 0;
+            this.repeatable = !(any instanceof PeerRequest.ForwardWrite);
+            this.minShareNanos = any instanceof PeerRequest.ForwardGet ? 0 : MIN_STEP_SHARE.toNanos();
             this.write = any instanceof PeerRequest.ForwardWrite forward ? forward.command() : null;
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
             this.done = done;
@@ -545,6 +559,8 @@ public final class Forwarder {
                         WRONG_BUCKET_TYPE,
                         CURSOR_EXPIRED,
                         CHANGES_OFF,
+                        INDEX_NOT_FOUND,
+                        INDEX_NOT_READY,
                         OUTCOME_UNKNOWN,
                         PRECONDITION_FAILED,
                         QUORUM_INVALID,

@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination.scan;
 
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
+import dev.quorate.core.coordination.linearizable.RegisterScan;
 import dev.quorate.core.coordination.quorum.LocalDatacenter;
 import dev.quorate.core.coordination.read.PageMerge;
 import dev.quorate.core.coordination.request.ClientGate;
@@ -101,6 +102,11 @@ public final class ScanCoordinator {
         } catch (ClientGate.RefusedException refused) {
             done.accept(Result.failed(refused.failure()));
         }
+    }
+
+    /** For the build of an index of that bucket. */
+    public AllOwnersScan ofAllOwners(OwnNode own) {
+        return new AllOwnersScan(local, own, new OwnerChoice(0, datacenter), requestsSent);
     }
 
     private List<ScanQuorum> quorums(ClientScan scan, List<Bucket> buckets) throws ClientGate.RefusedException {
@@ -227,16 +233,24 @@ public final class ScanCoordinator {
                 first = last.next();
             }
             SortedMap<KeyHash, Result<SlotPage>> results = new TreeMap<>();
-            ScanRequests owners = new ScanRequests(local, own, byOwner, deadlineNanos, requestsSent);
+            ScanRequests owners = new ScanRequests(local, own, byOwner, 0, deadlineNanos, requestsSent);
             for (PeerRequest.ScanPage request : requests) {
-                new SlotScan(local, this::readRegister, choice, owners, request, quorums, result -> {
-                            capacity.hold(bytesOf(result));
-                            results.put(request.first(), result);
-                            if (results.size() == requests.size()) {
-                                results.values().forEach(each -> capacity.hold(-bytesOf(each)));
-                                take(requests, List.copyOf(results.values()));
-                            }
-                        })
+                new SlotScan(
+                                local,
+                                this::readRegister,
+                                new RegisterScan(local),
+                                choice,
+                                owners,
+                                request,
+                                quorums,
+                                result -> {
+                                    capacity.hold(bytesOf(result));
+                                    results.put(request.first(), result);
+                                    if (results.size() == requests.size()) {
+                                        results.values().forEach(each -> capacity.hold(-bytesOf(each)));
+                                        take(requests, List.copyOf(results.values()));
+                                    }
+                                })
                         .ask();
             }
             owners.sendWave();

@@ -51,11 +51,22 @@ final class ScanRequests {
     private final long deadlineNanos;
     private final Metrics.Counter sent;
     private final boolean byOwner;
+    private final long indexesSince;
     private SortedMap<NodeId, List<SlotQuestion>> nextWave = new TreeMap<>();
     private int underWay;
 
-    /** @param byOwner whether the level of the ring allows one request for several slots */
-    ScanRequests(LocalReplica local, OwnNode own, boolean byOwner, long deadlineNanos, Metrics.Counter sent) {
+    /**
+     * @param byOwner whether the level of the ring allows one request for several slots
+     * @param indexesSince see {@link PeerRequest.ScanSlots}
+     */
+    ScanRequests(
+            LocalReplica local,
+            OwnNode own,
+            boolean byOwner,
+            long indexesSince,
+            long deadlineNanos,
+            Metrics.Counter sent) {
+        this.indexesSince = indexesSince;
         this.local = local;
         this.node = local.node();
         this.own = own;
@@ -83,7 +94,8 @@ final class ScanRequests {
             PeerRequest request = questions
                     .get(0)
                     .page
-                    .over(questions.stream().map(each -> each.page.range()).toList());
+                    .over(questions.stream().map(each -> each.page.range()).toList())
+                    .knowingIndexesOf(indexesSince);
             send(owner, request, questions, () -> {
                 if (--underWay == 0) {
                     sendWave();

@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination.scan;
 
-import dev.quorate.core.coordination.linearizable.RegisterScan;
 import dev.quorate.core.coordination.quorum.LocalDatacenter;
 import dev.quorate.core.coordination.read.PageMerge;
 import dev.quorate.core.coordination.scan.ScanRequests.OwnerWait;
@@ -57,6 +56,7 @@ final class SlotScan {
     private final LocalReplica local;
     private final NodeContext node;
     private final PageMerge.KeyReader registers;
+    private final PageMerge.Confirmation confirmation;
     private final ScanRequests requests;
     private final PeerRequest.ScanPage request;
     private final List<ScanQuorum> quorums;
@@ -78,6 +78,7 @@ final class SlotScan {
     SlotScan(
             LocalReplica local,
             PageMerge.KeyReader registers,
+            PageMerge.Confirmation confirmation,
             OwnerChoice choice,
             ScanRequests requests,
             PeerRequest.ScanPage request,
@@ -86,6 +87,7 @@ final class SlotScan {
         this.local = local;
         this.node = local.node();
         this.registers = registers;
+        this.confirmation = confirmation;
         this.requests = requests;
         this.request = request;
         this.quorums = quorums;
@@ -214,7 +216,7 @@ final class SlotScan {
                 coveredTo = page.coveredTo();
             }
         }
-        PageMerge<KeyHash> merge = new PageMerge<>(local.versions(), KeyHash::compareTo, new RegisterScan(local));
+        PageMerge<KeyHash> merge = new PageMerge<>(local.versions(), KeyHash::compareTo, confirmation);
         long bytes = 0;
         for (Map.Entry<NodeId, PeerReply.PageScanned> page : pages.entrySet()) {
             int position = row.indexOf(page.getKey());

@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination.transaction;
 
-import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.coordination.transaction.CheckedTransaction.CheckedAction;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
@@ -10,6 +9,7 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.TransactionStep.KeySeen;
 import dev.quorate.core.operation.TransactionStep.ReadKey;
 import dev.quorate.core.operation.TransactionStep.StepAnswer;
+import dev.quorate.core.runtime.TaskWindow;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 

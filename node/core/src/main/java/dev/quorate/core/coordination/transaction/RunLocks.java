@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination.transaction;
 
-import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.coordination.transaction.CheckedTransaction.CheckedAction;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
@@ -12,6 +11,7 @@ import dev.quorate.core.operation.TransactionStep.Lock;
 import dev.quorate.core.operation.TransactionStep.Locked;
 import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.operation.TransactionStep.StepAnswer;
+import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.version.Intent;
 import java.util.ArrayList;
 import java.util.Arrays;

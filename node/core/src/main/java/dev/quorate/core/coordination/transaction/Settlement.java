@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination.transaction;
 
-import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.coordination.linearizable.IntentWaits;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Result;
@@ -14,6 +13,7 @@ import dev.quorate.core.operation.TransactionStep.Resolve;
 import dev.quorate.core.operation.TransactionStep.StepAnswer;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Intent;
 import dev.quorate.core.version.RegisterState;

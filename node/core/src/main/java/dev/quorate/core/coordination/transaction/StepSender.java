@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination.transaction;
 
-import dev.quorate.core.runtime.TaskWindow;
 import dev.quorate.core.consensus.Registers;
 import dev.quorate.core.coordination.linearizable.IntentWaits;
 import dev.quorate.core.coordination.request.Forwarder;
@@ -14,6 +13,7 @@ import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.TaskWindow;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

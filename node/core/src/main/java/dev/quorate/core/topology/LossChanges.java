@@ -3,17 +3,19 @@ package dev.quorate.core.topology;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Makes the cursors of a change feed expire when its bucket has lost keys, since no log names those (changes.md X12). The ring records that, because
- * the node may leave before a consumer asks it. Confined to the event loop.
+ * Records in the ring that buckets have lost keys, because the node that has lost them may leave before a client asks it. The cursors of their feeds
+ * expire, since no log names those keys (changes.md X12), and their indexes are rebuilt (indexes.md IX11). Confined to the event loop.
  */
-final class FeedRestarts {
+final class LossChanges {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final NodeContext node;
@@ -21,14 +23,14 @@ final class FeedRestarts {
     private final Proposer proposer;
     private boolean reporting;
 
-    FeedRestarts(NodeContext node, RingKeeper keeper, Proposer proposer) {
+    LossChanges(NodeContext node, RingKeeper keeper, Proposer proposer) {
         this.node = node;
         this.keeper = keeper;
         this.proposer = proposer;
     }
 
     /** The catalog for the ring that follows {@code ring}. */
-    static BucketCatalog restarted(BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
+    static BucketCatalog withFeedsRestarted(BucketCatalog catalog, RingVersion ring, Predicate<Bucket> hasLostKeys) {
         return catalog.withBuckets(catalog.buckets().stream()
                 .map(bucket -> bucket.feed().isOn() && hasLostKeys.test(bucket)
                         ? bucket.withFeed(bucket.feed().restartedAfter(ring))
@@ -36,7 +38,7 @@ final class FeedRestarts {
                 .toList());
     }
 
-    /** Call when the stored ring is loaded. A founder that goes from the ring of its file straight to one with feeds has lost its disk (rules.md U8). */
+    /** Call when the stored ring is loaded. A founder that goes from the ring of its file straight to one with feeds or indexes has lost its disk (rules.md U8). */
     void watchForLostDisk() {
         node.ring().onChange((before, now) -> {
             if (before.version().isFirst() && before.awaitsFirstUpgrade()) {
@@ -47,7 +49,7 @@ final class FeedRestarts {
 
     /** This node lacks records that it had. It repeats the change of the ring until that is committed. */
     void diskLost() {
-        if (!reporting && hasFeed(FeedRestarts::losesKeysWithOneDisk)) {
+        if (!reporting && isConcerned(LossChanges::losesKeysWithOneDisk, LossChanges::losesKeysWithOneDisk)) {
             reporting = true;
             node.timers().after(Duration.ZERO, this::report);
         }
@@ -58,7 +60,7 @@ final class FeedRestarts {
     }
 
     private void report() {
-        restart(FeedRestarts::losesKeysWithOneDisk, RingHousekeeper.COMMIT_TIMEOUT, outcome -> {
+        record(LossChanges::losesKeysWithOneDisk, RingHousekeeper.COMMIT_TIMEOUT, outcome -> {
             reporting = !(outcome instanceof ChangeOutcome.Committed);
             if (reporting) {
                 node.timers().after(RETRY, this::report);
@@ -66,9 +68,19 @@ final class FeedRestarts {
         });
     }
 
-    /** Needs no voters if none of these buckets has a feed. */
-    void restart(Predicate<Bucket> hasLostKeys, Duration timeout, Consumer<ChangeOutcome> done) {
-        if (!hasFeed(hasLostKeys)) {
+    /** Needs no voters if none of these buckets has a feed or an index. */
+    void record(Predicate<Bucket> hasLostKeys, Duration timeout, Consumer<ChangeOutcome> done) {
+        restart(hasLostKeys, hasLostKeys, timeout, done);
+    }
+
+    /** For buckets that still have all keys, but whose logs may lack changes. */
+    void restartFeeds(Predicate<Bucket> which, Duration timeout, Consumer<ChangeOutcome> done) {
+        restart(which, bucket -> false, timeout, done);
+    }
+
+    private void restart(
+            Predicate<Bucket> ofFeeds, Predicate<Bucket> ofIndexes, Duration timeout, Consumer<ChangeOutcome> done) {
+        if (!isConcerned(ofFeeds, ofIndexes)) {
             done.accept(new ChangeOutcome.Committed(keeper.state()));
             return;
         }
@@ -76,7 +88,7 @@ final class FeedRestarts {
         Duration half = timeout.dividedBy(2);
         new VoterReading(keeper, proposer, node.clock(), node.timers(), half, read -> {
                     if (read) {
-                        proposer.submit(change(keeper.state().version(), hasLostKeys), half, done);
+                        proposer.submit(change(keeper.state(), ofFeeds, ofIndexes), half, done);
                     } else {
                         done.accept(new ChangeOutcome.Rejected(Objects.requireNonNullElse(
                                 proposer.obstacle(),
@@ -87,20 +99,25 @@ final class FeedRestarts {
                 .begin();
     }
 
-    private Change change(RingVersion afterLoss, Predicate<Bucket> hasLostKeys) {
+    private Change change(RingState afterLoss, Predicate<Bucket> ofFeeds, Predicate<Bucket> ofIndexes) {
+        List<Integer> indexIds = IndexChanges.idsIn(afterLoss.buckets(), ofIndexes);
         return ring -> {
-            BucketCatalog next = restarted(
-                    ring.buckets(),
+            BucketCatalog next = withFeedsRestarted(
+                    IndexChanges.rebuilt(
+                            ring.buckets(), indexIds, ring.version().next()),
                     ring.version(),
-                    hasLostKeys.and(bucket -> bucket.feed().sinceRing() <= afterLoss.packed()));
+                    ofFeeds.and(bucket ->
+                            bucket.feed().sinceRing() <= afterLoss.version().packed()));
             return next.equals(ring.buckets())
                     ? Change.Step.Done.INSTANCE
                     : new Change.Step.To(ring.edit().buckets(next).build());
         };
     }
 
-    private boolean hasFeed(Predicate<Bucket> which) {
-        return keeper.state().buckets().buckets().stream()
-                .anyMatch(which.and(bucket -> bucket.feed().isOn()));
+    private boolean isConcerned(Predicate<Bucket> ofFeeds, Predicate<Bucket> ofIndexes) {
+        BucketCatalog catalog = keeper.state().buckets();
+        return catalog.buckets().stream()
+                        .anyMatch(ofFeeds.and(bucket -> bucket.feed().isOn()))
+                || !IndexChanges.idsIn(catalog, ofIndexes).isEmpty();
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorate.core.index;
+package dev.quorate.core.coordination.index;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.FieldType;

@@ -1,5 +1,0 @@
-/** Secondary indexes. */
-@NullMarked
-package dev.quorate.core.index;
-
-import org.jspecify.annotations.NullMarked;
