@@ -10,7 +10,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
-import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.OrderTable;
 import dev.quorate.core.storage.Storage.KeyRange;
@@ -62,19 +61,11 @@ public final class QueryPages {
         new PageRead(request, group, answer).list();
     }
 
-    /** Why this replica could miss keys of the group now; null if it has them all (queries.md Q4). */
-    static PeerReply.@Nullable Refusal refusalOf(LocalReplica local, PeerRequest.Keyed request, KeyHash group) {
-        if (local.keyspace().bucketOf(request.key()) == null
-                || !local.node().time().isKnown()) {
-            return PeerReply.Refusal.NOT_READY;
-        }
-        return ScanPages.refusal(local, request.key().bucketId(), HashRange.ofGroup(group), request.rowEpoch());
-    }
-
     /** The work for one request. */
     private final class PageRead {
         private final PeerRequest.QueryPage request;
         private final KeyHash group;
+        private final GroupReader reader;
         private final Consumer<PeerReply> answer;
         private final long erasureStamp = local.erasures().stamp();
         private final List<KeyedObject> records = new ArrayList<>();
@@ -94,6 +85,7 @@ public final class QueryPages {
         PageRead(PeerRequest.QueryPage request, KeyHash group, Consumer<PeerReply> answer) {
             this.request = request;
             this.group = group;
+            this.reader = new GroupReader(local, rescue, request.key(), group);
             this.answer = answer;
         }
 
@@ -104,25 +96,14 @@ public final class QueryPages {
                 return;
             }
             KeyRange range = new KeyRange(request.from(), request.endExclusive());
-            Watched.whenComplete(
-                    local.records().order().list(group, range, request.reverse(), request.maxEntries()),
-                    node.loop(),
-                    (listing, failure) -> listed(listing));
+            reader.list(range, request.reverse(), request.maxEntries(), this::listed, this::refuseAsDamaged);
         }
 
-        private void listed(OrderTable.@Nullable Listing listing) {
-            if (listing == null) {
-                refuse(PeerReply.Refusal.CORRUPT);
-                return;
-            }
+        private void listed(OrderTable.Listing listing) {
             sortKeys = listing.sortKeys();
             Bytes last = listing.resumeAfter();
-            listedTo = last == null ? Bytes.EMPTY : keyOf(last).bytes();
+            listedTo = last == null ? Bytes.EMPTY : reader.keyOf(last).bytes();
             lookUp();
-        }
-
-        private Key keyOf(Bytes sortKey) {
-            return new Key(request.key().bucketId(), request.key().bytes().concat(sortKey));
         }
 
         private void lookUp() {
@@ -133,21 +114,13 @@ public final class QueryPages {
                 return;
             }
             entriesRead.add(count);
-            Key[] keys = new Key[count];
-            KeyHash[] hashes = new KeyHash[count];
-            Lookup[] lookups = new Lookup[count];
-            outstanding = count;
+            List<Key> keys = new ArrayList<>(count);
+            List<KeyHash> hashes = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
-                int index = i;
-                keys[i] = keyOf(sortKeys.get(passed + i));
-                hashes[i] = local.keyspace().hashIn(group, keys[i]);
-                local.records().read(keys[i], hashes[i], lookup -> {
-                    lookups[index] = lookup;
-                    if (--outstanding == 0) {
-                        take(keys, hashes, lookups);
-                    }
-                });
+                keys.add(reader.keyOf(sortKeys.get(passed + i)));
+                hashes.add(reader.hashOf(keys.get(i)));
             }
+            reader.lookUp(keys, hashes, lookups -> take(hashes, lookups), this::refuseAsDamaged);
         }
 
         /** As many as will fill the page if the records are like the earlier ones, and at least one. */
@@ -159,16 +132,12 @@ public final class QueryPages {
             return (int) Math.max(1, Math.min(LOOK_UPS_AT_ONCE, fitting));
         }
 
-        private void take(Key[] keys, KeyHash[] hashes, Lookup[] lookups) {
-            if (rescues(keys, hashes, lookups)) {
-                refuse(PeerReply.Refusal.CORRUPT);
-                return;
-            }
-            for (int i = 0; i < keys.length; i++) {
+        private void take(List<KeyHash> hashes, Lookup[] lookups) {
+            for (int i = 0; i < lookups.length; i++) {
                 // An entry without a record stays: removing it would race with a new write of its key (groups.md Q2).
-                if (lookups[i] instanceof Lookup.Found found && !add(found.record(), hashes[i])) {
+                if (lookups[i] instanceof Lookup.Found found && !add(found.record(), hashes.get(i))) {
                     cut.increment();
-                    complete(keyOf(sortKeys.get(passed - 1)).bytes());
+                    complete(reader.keyOf(sortKeys.get(passed - 1)).bytes());
                     return;
                 }
                 passed++;
@@ -176,18 +145,6 @@ public final class QueryPages {
             if (holdsRecords()) {
                 lookUp();
             }
-        }
-
-        /** Whether a record is damaged, which is neither a value nor an absence. The other owners then replace it. */
-        private boolean rescues(Key[] keys, KeyHash[] hashes, Lookup[] lookups) {
-            boolean damaged = false;
-            for (int i = 0; i < keys.length; i++) {
-                if (lookups[i] instanceof Lookup.Damaged) {
-                    rescue.start(keys[i], hashes[i]);
-                    damaged = true;
-                }
-            }
-            return damaged;
         }
 
         /** Returns false if the page has no room. Its first record may have any size. */
@@ -262,7 +219,11 @@ public final class QueryPages {
         }
 
         private PeerReply.@Nullable Refusal refusal() {
-            return refusalOf(local, request, group);
+            return reader.refusal(request.rowEpoch());
+        }
+
+        private void refuseAsDamaged() {
+            refuse(PeerReply.Refusal.CORRUPT);
         }
 
         private void refuse(PeerReply.Refusal refusal) {

@@ -1,7 +1,6 @@
 package dev.quorate.core.replica;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
@@ -81,6 +80,7 @@ public final class SpanPages {
     private final class SpanWalk {
         private final PeerRequest.QuerySpans request;
         private final KeyHash group;
+        private final GroupReader reader;
         private final Consumer<PeerReply> answer;
         private final boolean reverse;
         private final long erasureStamp = local.erasures().stamp();
@@ -95,12 +95,12 @@ public final class SpanPages {
         private OrderTable.Listing listing = new OrderTable.Listing(List.of(), null);
         private int position;
         private int keysRead;
-        private int outstanding;
         private long bytes;
 
         SpanWalk(PeerRequest.QuerySpans request, KeyHash group, Consumer<PeerReply> answer) {
             this.request = request;
             this.group = group;
+            this.reader = new GroupReader(local, rescue, request.key(), group);
             this.answer = answer;
             this.reverse = request.reverse();
             this.computation = cache.begin(group, maxCacheBytes);
@@ -115,15 +115,9 @@ public final class SpanPages {
             return length < 0
                     || from.at(length) == 0
                             && hasZeros(
-                                    hashOf(keyOf(Bytes.owning(Arrays.copyOf(from.unsafeArray(), length)))), spanBits);
-        }
-
-        private Key keyOf(Bytes sortKey) {
-            return new GroupedKey(request.key(), sortKey).whole();
-        }
-
-        private KeyHash hashOf(Key key) {
-            return local.keyspace().hashIn(group, key);
+                                    reader.hashOf(
+                                            reader.keyOf(Bytes.owning(Arrays.copyOf(from.unsafeArray(), length)))),
+                                    spanBits);
         }
 
         void begin() {
@@ -202,18 +196,13 @@ public final class SpanPages {
         }
 
         private void list() {
-            Watched.whenComplete(
-                    local.records().order().list(group, rest, reverse, PeerRequest.QueryPage.MAX_ENTRIES),
-                    node.loop(),
-                    (listed, failure) -> {
-                        if (listed == null) {
-                            refuse(PeerReply.Refusal.CORRUPT);
-                        } else {
-                            listing = listed;
-                            position = 0;
-                            lookUp();
-                        }
-                    });
+            reader.list(rest, reverse, PeerRequest.QueryPage.MAX_ENTRIES, this::listed, this::refuseAsDamaged);
+        }
+
+        private void listed(OrderTable.Listing next) {
+            listing = next;
+            position = 0;
+            lookUp();
         }
 
         /** Takes the next keys of the listing, but none beyond a cut, behind which a kept span may begin. */
@@ -223,8 +212,8 @@ public final class SpanPages {
             while (keys.size() < LOOK_UPS_AT_ONCE
                     && position + keys.size() < listing.sortKeys().size()) {
                 Bytes sortKey = listing.sortKeys().get(position + keys.size());
-                Key key = keyOf(sortKey);
-                KeyHash hash = hashOf(key);
+                Key key = reader.keyOf(sortKey);
+                KeyHash hash = reader.hashOf(key);
                 boolean endsSpan = hasZeros(hash, spanBits);
                 if (reverse && endsSpan && (!keys.isEmpty() || cutsAfter(sortKey))) {
                     if (keys.isEmpty()) {
@@ -242,33 +231,18 @@ public final class SpanPages {
                 endOfListing();
                 return;
             }
-            Lookup[] lookups = new Lookup[keys.size()];
-            outstanding = lookups.length;
-            keysRead += lookups.length;
-            lookedUp.add(lookups.length);
-            for (int next = 0; next < lookups.length; next++) {
-                int index = next;
-                local.records().read(keys.get(index), hashes.get(index), lookup -> {
-                    lookups[index] = lookup;
-                    if (--outstanding == 0) {
-                        take(keys, hashes, lookups);
-                    }
-                });
-            }
+            keysRead += keys.size();
+            lookedUp.add(keys.size());
+            reader.lookUp(keys, hashes, lookups -> take(hashes, lookups), this::refuseAsDamaged);
         }
 
         private static boolean hasZeros(KeyHash hash, int bits) {
             return Long.numberOfTrailingZeros(hash.low()) >= bits;
         }
 
-        private void take(List<Key> keys, List<KeyHash> hashes, Lookup[] lookups) {
+        private void take(List<KeyHash> hashes, Lookup[] lookups) {
             for (int index = 0; index < lookups.length; index++) {
                 KeyHash hash = hashes.get(index);
-                if (lookups[index] instanceof Lookup.Damaged) {
-                    rescue.start(keys.get(index), hash);
-                    refuse(PeerReply.Refusal.CORRUPT);
-                    return;
-                }
                 if (lookups[index] instanceof Lookup.Found found && !adds(hash, found.record())) {
                     stop(true);
                     return;
@@ -391,7 +365,11 @@ public final class SpanPages {
             }
             return request.durable() && local.records().isForwarding()
                     ? PeerReply.Refusal.NOT_READY
-                    : QueryPages.refusalOf(local, request, group);
+                    : reader.refusal(request.rowEpoch());
+        }
+
+        private void refuseAsDamaged() {
+            refuse(PeerReply.Refusal.CORRUPT);
         }
 
         private void refuse(PeerReply.Refusal refusal) {
