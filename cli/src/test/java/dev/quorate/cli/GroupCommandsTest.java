@@ -175,12 +175,36 @@ class GroupCommandsTest {
 
     @Test
     void aDryRunFindsTheKeysThatNodesWouldRefuse() {
+        node.level = 11;
         Run run = kvctl(
                 "key,value\nplain,1\n/1,2\nc/" + "x".repeat(481) + ",3\nc/" + "x".repeat(480) + ",4\nc/,5\n",
                 "import - -b chats --dry-run");
 
         assertThat(run.out()).isEqualTo("2 rows would be imported, 3 failed\n");
-        assertThat(run.err()).contains("does not begin with a partition key and the separator /", "has 481 bytes");
+        assertThat(run.err())
+                .contains(
+                        "does not begin with a partition key and the separator /",
+                        "has 481 bytes",
+                        "kvctl cluster upgrade");
+    }
+
+    @Test
+    void longSortKeysAreImportedAndAreRestoredOnlyFromLevel12On() {
+        node.level = 12;
+        String key = "c/" + "x".repeat(2046);
+        assertThat(kvctl("key,value\n" + key + ",1\n", "import - -b chats").exitCode())
+                .isZero();
+        assertThat(kvctl("backup create all").exitCode()).isZero();
+
+        node.level = 11;
+        Run refused = kvctl("backup restore all --bucket chats --as copy");
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.err()).contains("has 2046 bytes", "nothing was written", "kvctl cluster upgrade");
+
+        node.level = 12;
+        assertThat(kvctl("backup restore all --bucket chats --as copy").exitCode())
+                .isZero();
+        assertThat(kvctl("scan -b copy --keys-only").out()).contains(key);
     }
 
     @Test

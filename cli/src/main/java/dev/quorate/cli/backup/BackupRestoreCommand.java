@@ -239,7 +239,8 @@ final class BackupRestoreCommand extends KvctlCommand {
         Demands demands = new Demands(topology.now());
         chain.verify(pieces, workers, entry -> {
             demands.add(entry);
-            Objects.requireNonNull(targets.get(entry.getBucket())).requireKey(entry.getKey());
+            Objects.requireNonNull(targets.get(entry.getBucket()))
+                    .requireKey(entry.getKey(), topology.topology().getLevel());
         });
         Set<String> written = BackupChain.bucketsOf(pieces.stream().filter(journal::isDone));
         Set<String> empty = new HashSet<>();

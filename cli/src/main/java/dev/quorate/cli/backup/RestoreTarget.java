@@ -111,16 +111,21 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         }
     }
 
-    /** Keys that were saved without a separator may go into a bucket with one, if they all fit it. */
-    void requireKey(ByteString key) {
-        Separator gained =
-                present == null || !saved.getSeparator().isEmpty() ? null : Separator.of(present.getSeparator());
-        String objection = gained == null ? null : gained.objectionTo(key);
+    /**
+     * Keys that were saved without a separator may go into a bucket with one, if they all fit it. Long sort keys need a level.
+     *
+     * @param level of the cluster that is restored
+     */
+    void requireKey(ByteString key, int level) {
+        Separator separator = Separator.of((present == null ? saved : present).getSeparator());
+        String objection = separator == null ? null : separator.objectionTo(key, level);
         if (objection != null) {
             throw CommandFailure.precondition(
-                    name + " has the separator " + gained + ", and cannot take the key " + new Key(key)
+                    name + " has the separator " + separator + ", and cannot take the key " + new Key(key)
                             + " of the backup: " + objection + "; nothing was written",
-                    "restore it under another name with --bucket " + saved.getName() + " --as NAME");
+                    saved.getSeparator().isEmpty()
+                            ? "restore it under another name with --bucket " + saved.getName() + " --as NAME"
+                            : "upgrade all nodes, and run: kvctl cluster upgrade");
         }
     }
 

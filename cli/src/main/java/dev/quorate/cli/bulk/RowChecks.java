@@ -105,7 +105,9 @@ final class RowChecks {
                     : "the key has " + keyBytes + " bytes, more than the limit of " + LARGEST_KEY_BYTES;
         }
         Separator separator = bucket.separator();
-        String objection = separator == null ? null : separator.objectionTo(row.key());
+        String objection = separator == null
+                ? null
+                : separator.objectionTo(row.key(), cluster.topology().getLevel());
         if (objection != null) {
             return objection;
         }

@@ -10,7 +10,10 @@ public record Separator(byte value) {
     /** For the help of options. */
     public static final String FORMS = "one ASCII character, or any byte as in 0x1f";
 
-    private static final int LONGEST_SORT_KEY_BYTES = 480;
+    /** The level of {@code Feature.LONG_SORT_KEYS}, from which a sort key may fill its key. */
+    private static final int LONG_SORT_KEYS = 12;
+
+    private static final int MAX_SHORT_SORT_KEY_BYTES = 480;
 
     /** @param field of a bucket in the API, which is empty if the bucket has no separator */
     public static @Nullable Separator of(ByteString field) {
@@ -37,8 +40,8 @@ public record Separator(byte value) {
         return ByteString.copyFrom(new byte[] {value});
     }
 
-    /** Why nodes refuse this key in a bucket with this separator; null if they take it. */
-    public @Nullable String objectionTo(ByteString key) {
+    /** Why the nodes of a cluster at that level refuse this key in a bucket with this separator; null if they take it. */
+    public @Nullable String objectionTo(ByteString key, int level) {
         int at = 0;
         while (at < key.size() && key.byteAt(at) != value) {
             at++;
@@ -47,8 +50,9 @@ public record Separator(byte value) {
             return "the key does not begin with a partition key and the separator " + this;
         }
         int sortKeyBytes = key.size() - at - 1;
-        return sortKeyBytes > LONGEST_SORT_KEY_BYTES
-                ? "the sort key has " + sortKeyBytes + " bytes, more than the limit of " + LONGEST_SORT_KEY_BYTES
+        return level < LONG_SORT_KEYS && sortKeyBytes > MAX_SHORT_SORT_KEY_BYTES
+                ? "the sort key has " + sortKeyBytes + " bytes, more than the limit of " + MAX_SHORT_SORT_KEY_BYTES
+                        + " at level " + level + ", which 'kvctl cluster upgrade' lifts"
                 : null;
     }
 

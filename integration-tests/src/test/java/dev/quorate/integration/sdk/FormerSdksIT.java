@@ -56,10 +56,10 @@ final class FormerSdksIT {
     Stream<DynamicTest> thePreviousProgramsWorkWithTheseSdks() throws Exception {
         FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("programs"));
         SdkDrivers drivers = new SdkDrivers().add(SdkDrivers.FORMER_PROGRAM, former::program);
-        // An empty transaction was an error, and succeeds now.
+        // An empty transaction and a sort key of 481 bytes were errors, and succeed now.
         Stream<Situation> situations = former.situations().stream()
                 .filter(Situation::isQuickAndDirect)
-                .map(situation -> situation.withoutSteps("{actions: []}"));
+                .map(situation -> situation.withoutSteps("{actions: []}").withoutSteps("%REPEAT(k,481)"));
         return SituationTests.of(situations, drivers, nodes);
     }
 

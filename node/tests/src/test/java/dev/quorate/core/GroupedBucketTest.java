@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientGet;
@@ -43,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The keys of a bucket that has a separator, in single calls, scans and exchanges (groups.md). */
 class GroupedBucketTest {
-    private static final String LONGEST_SORT_KEY = "s".repeat(GroupedKey.MAX_SORT_KEY_LENGTH);
+    private static final String LONGEST_SORT_KEY = "s".repeat(Key.MAX_LENGTH - GROUP.length());
 
     private final GroupWorld world = new GroupWorld();
 
@@ -67,7 +66,7 @@ class GroupedBucketTest {
     void everyCallRefusesASortKeyThatIsTooLong() {
         assertThat(refusalsOf(GROUP + LONGEST_SORT_KEY + "s")).allSatisfy(failure -> {
             assertThat(failure.kind()).isEqualTo(Failure.Kind.KEY_TOO_LARGE);
-            assertThat(failure.toString()).contains("sort key", "481", "480");
+            assertThat(failure.toString()).contains("2049", "2048");
         });
     }
 

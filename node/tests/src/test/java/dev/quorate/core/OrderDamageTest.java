@@ -8,6 +8,7 @@ import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.OrderChecksum;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -70,8 +71,9 @@ class OrderDamageTest {
     void aQuerySkipsAnEntryWithoutARecordAndLeavesItToANewWrite() {
         QueryWorld world = new QueryWorld();
         CoreNode owner = world.cluster.node(world.a);
-        WriteBatch leftByDamage = new WriteBatch();
-        replica(owner).records().order().add(leftByDamage, QueryWorld.key("chat/1"));
+        Bytes entry =
+                replica(owner).keyspace().orderKeyOf(QueryWorld.key("chat/1")).toBytes();
+        WriteBatch leftByDamage = WriteBatch.put(Table.ORDER, entry, OrderChecksum.of(entry));
         assertThat(owner.storage.commit(leftByDamage)).isCompleted();
 
         owner.storage.holdReads();
@@ -218,7 +220,7 @@ class OrderDamageTest {
         world.cluster.hold(message -> message.request() instanceof PeerRequest.CompareRoots);
     }
 
-    private static void restartWithoutTheTable(GroupWorld world) {
+    static void restartWithoutTheTable(GroupWorld world) {
         world.a.kill();
         world.a.storage.lose(Table.ORDER);
         world.a.start();

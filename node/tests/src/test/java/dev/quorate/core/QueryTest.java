@@ -132,7 +132,7 @@ class QueryTest {
     @Test
     void theLongestSortKeyIsFoundAndPassedInBothDirections() {
         world = new QueryWorld();
-        String longest = GROUP + "z".repeat(480);
+        String longest = GROUP + "z".repeat(2048 - GROUP.length());
         world.put(List.of(GROUP, longest), "v");
 
         assertThat(world.all(world.d, new Asked().limit(1))).containsExactly(GROUP, longest);
@@ -487,7 +487,7 @@ class QueryTest {
     @Test
     void anInvalidRequestNamesItsCause() {
         world = new QueryWorld();
-        String tooLong = GROUP + "z".repeat(481);
+        String tooLong = GROUP + "z".repeat(2049 - GROUP.length());
 
         assertRefused(new Asked().in("nowhere"), Failure.Kind.BUCKET_NOT_FOUND, "bucket", "nowhere");
         assertRefused(new Asked().in("default"), Failure.Kind.WRONG_BUCKET_TYPE, "cause", "no separator");
@@ -498,8 +498,8 @@ class QueryTest {
         assertRefused(new Asked().between("", "chat0"), Failure.Kind.REQUEST_INVALID, "field", "end");
         assertRefused(new Asked().prefix("chat/1").after("chat/2"), Failure.Kind.REQUEST_INVALID, "field", "after");
         assertRefused(new Asked().between("chat/2", "chat/1"), Failure.Kind.REQUEST_INVALID, "cause", "above end");
-        assertRefused(new Asked().prefix(tooLong), Failure.Kind.KEY_TOO_LARGE, "limit", "480");
-        assertRefused(new Asked().after(tooLong), Failure.Kind.KEY_TOO_LARGE, "bytes", "481");
+        assertRefused(new Asked().prefix(tooLong), Failure.Kind.KEY_TOO_LARGE, "limit", "2048");
+        assertRefused(new Asked().after(tooLong), Failure.Kind.KEY_TOO_LARGE, "bytes", "2049");
         assertRefused(new Asked().prefix("p".repeat(2048) + "/"), Failure.Kind.KEY_TOO_LARGE, "limit", "2048");
         assertRefused(new Asked().r(4), Failure.Kind.QUORUM_INVALID, "n", "3");
         assertThat(world.count("query_steps_total")).isZero();

@@ -107,7 +107,7 @@ class LinkedCounterTest {
         return List.of(before, increment(fleet, there, 1, 0));
     }
 
-    private static Fleet linked(Plan plan) {
+    static Fleet linked(Plan plan) {
         Fleet fleet = new Fleet(new SimWorld(plan.seed()), plan.clusters(), plan.links(), plan::buckets, new Subject());
         Settling settling = new Settling(new Checks(fleet));
         fleet.clusters().forEach(SimCluster::startAll);

@@ -1,5 +1,6 @@
 package dev.quorate.core.link;
 
+import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.ClusterCatalog;
@@ -253,13 +254,23 @@ final class RemoteCluster {
      * one with a newer ring (rules.md N10).
      */
     private boolean canRead(PeerRequest request) {
-        CounterState counter = request instanceof PeerRequest.Replicate record
-                ? record.object().counter()
-                : null;
-        return counter == null
-                || counter.base() == null
-                || (contact instanceof Contact.Greeted greeted
-                        && greeted.greeting().level() >= Feature.COUNTER_BASES.level());
+        if (!(request instanceof PeerRequest.Replicate record)) {
+            return true;
+        }
+        CounterState counter = record.object().counter();
+        return (counter == null || counter.base() == null || allows(Feature.COUNTER_BASES))
+                && (allows(Feature.LONG_SORT_KEYS) || !hasLongSortKey(record.key()));
+    }
+
+    private boolean allows(Feature feature) {
+        return contact instanceof Contact.Greeted greeted && greeted.greeting().level() >= feature.level();
+    }
+
+    /** The previous release would store such a key, and never list it. */
+    private boolean hasLongSortKey(Key key) {
+        Bucket bucket = context.local().keyspace().bucketOf(key);
+        GroupedKey grouped = bucket == null ? null : GroupedKey.split(key, bucket.separator());
+        return grouped != null && grouped.sortKey().length() > GroupedKey.MAX_SHORT_SORT_KEY_LENGTH;
     }
 
     /** @param then receives null if there was no answer */

@@ -11,8 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param sortKey may be empty, and may contain further separators
  */
 public record GroupedKey(Key group, Bytes sortKey) {
-    /** Longest sort key, in bytes. Together with the hash of its group it must fit into a key of LMDB, which has 511 bytes. */
-    public static final int MAX_SORT_KEY_LENGTH = 480;
+    /**
+     * In bytes. Such a sort key fits into a key of LMDB, together with the hash of its group. A longer one needs {@code Feature.LONG_SORT_KEYS}, and is
+     * limited only by {@link Key#MAX_LENGTH}.
+     */
+    public static final int MAX_SHORT_SORT_KEY_LENGTH = 480;
 
     /**
      * Null if the key does not contain the separator, or begins with it, so that it has no partition key.

@@ -181,9 +181,7 @@ public final class Keyspace {
     public OrderTable.@Nullable OrderKey orderKeyOf(Key key) {
         Bytes separator = separatorOf(key);
         GroupedKey grouped = separator == null ? null : GroupedKey.split(key, separator);
-        return grouped == null || grouped.sortKey().length() > GroupedKey.MAX_SORT_KEY_LENGTH
-                ? null
-                : new OrderTable.OrderKey(groupHash(grouped), grouped.sortKey());
+        return grouped == null ? null : new OrderTable.OrderKey(groupHash(grouped), grouped.sortKey());
     }
 
     /** Empty if the key's bucket has none, and null if no ring has named that bucket. */

@@ -1,5 +1,6 @@
 package dev.quorate.core.replica;
 
+import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.LifecycleConfig;
@@ -220,7 +221,9 @@ public final class LocalReplica {
      * Whether the log can take the record. A larger one is refused before it is merged, and both sides keep their own.
      */
     public boolean fits(StoredRecord record) {
-        long room = largestRecordBytes() - record.size();
+        // The tail of a long sort key is in the batch a second time.
+        int tail = Math.max(0, record.key().bytes().length() - GroupedKey.MAX_SHORT_SORT_KEY_LENGTH);
+        long room = largestRecordBytes() - record.size() - tail;
         return room >= ChangeTable.MAX_BYTES_OF_A_CHANGE
                 || room >= 0 && !changes.feedOf(record).isOn();
     }

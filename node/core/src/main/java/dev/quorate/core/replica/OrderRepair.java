@@ -1,7 +1,6 @@
 package dev.quorate.core.replica;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.Key;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
@@ -11,6 +10,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.UnlistedLeaves;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.StoredRecord;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,7 +72,7 @@ public final class OrderRepair {
             done.run();
             return;
         }
-        new OrderWalk(local, leaf, key -> noteGapIn(leaf), complete -> done.run()).begin();
+        new OrderWalk(local, leaf, record -> noteGapIn(leaf), complete -> done.run()).begin();
     }
 
     private boolean noteGapIn(int leaf) {
@@ -147,12 +147,12 @@ public final class OrderRepair {
                 .begin();
     }
 
-    private boolean restore(Key key) {
+    private boolean restore(StoredRecord record) {
         if (!takesWrites()) {
             return false;
         }
         WriteBatch batch = new WriteBatch();
-        order.add(batch, key);
+        order.add(batch, record);
         restored.increment();
         ignoreOutcome(node.storage().commit(batch));
         return true;

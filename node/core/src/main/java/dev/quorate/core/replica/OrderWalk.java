@@ -1,13 +1,13 @@
 package dev.quorate.core.replica;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.version.StoredRecord;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -24,16 +24,16 @@ final class OrderWalk {
     private final LocalReplica local;
     private final NodeContext node;
     private final int leaf;
-    private final Predicate<Key> unlisted;
+    private final Predicate<StoredRecord> unlisted;
     private final Consumer<Boolean> done;
     private boolean complete = true;
     private int outstanding;
 
     /**
-     * @param unlisted receives such a key inside an update of its record, which exists and cannot be erased meanwhile. It returns whether it could do its work
+     * @param unlisted receives such a record inside its update, so that it cannot change meanwhile. It returns whether it could do its work
      * @param done receives false if a record could not be read, or {@code unlisted} has returned false
      */
-    OrderWalk(LocalReplica local, int leaf, Predicate<Key> unlisted, Consumer<Boolean> done) {
+    OrderWalk(LocalReplica local, int leaf, Predicate<StoredRecord> unlisted, Consumer<Boolean> done) {
         this.local = local;
         this.node = local.node();
         this.leaf = leaf;
@@ -82,9 +82,13 @@ final class OrderWalk {
             then.run();
             return;
         }
-        Watched.whenComplete(local.records().order().lists(record.key()), node.loop(), (listed, failure) -> {
+        check(KeyHash.fromBytes(stored.key()), record, then);
+    }
+
+    private void check(KeyHash hash, StoredRecord record, Runnable then) {
+        Watched.whenComplete(local.records().order().lists(record), node.loop(), (listed, failure) -> {
             if (Boolean.FALSE.equals(listed)) {
-                report(KeyHash.fromBytes(stored.key()), then);
+                report(hash, record, then);
             } else {
                 complete &= failure == null;
                 then.run();
@@ -93,10 +97,17 @@ final class OrderWalk {
     }
 
     /** The record may have been erased with its entry since the page was read. */
-    private void report(KeyHash hash, Runnable then) {
+    private void report(KeyHash hash, StoredRecord checked, Runnable then) {
         boolean accepted = local.records().update(hash, lookup -> {
+            if (lookup instanceof Lookup.Found found
+                    && IndexEntry.isEntry(checked.object())
+                    && !found.record().object().equals(checked.object())) {
+                // An entry of an index is not listed while it is deleted, which is no damage.
+                check(hash, found.record(), then);
+                return;
+            }
             complete &= lookup instanceof Lookup.Found found
-                    ? unlisted.test(found.record().key())
+                    ? unlisted.test(found.record())
                     : lookup instanceof Lookup.Absent;
             then.run();
         });

@@ -11,12 +11,13 @@ import java.util.List;
  * within a complete fold are left out, so that a million keys take a few hundred (queries.md Q11).
  */
 final class SpanAnswer {
-    /** With the longest sort keys, they have 256 KiB. */
     private static final int MAX_SUMMARIES = 512;
+    private static final int MAX_KEY_BYTES = 256 << 10;
 
     private final PeerRequest.QuerySpans request;
     private final List<PeerReply.RangeSummary> summaries = new ArrayList<>();
     private int folds;
+    private int keyBytes;
     private long digest;
     private long count;
 
@@ -29,10 +30,18 @@ final class SpanAnswer {
         digest ^= span.digest();
         count += span.count();
         if (request.folds() && span.endsFold()) {
-            summaries.subList(folds++, summaries.size()).clear();
+            List<PeerReply.RangeSummary> folded = summaries.subList(folds++, summaries.size());
+            keyBytes -= folded.stream().mapToInt(SpanAnswer::keyBytesOf).sum();
+            folded.clear();
         }
-        summaries.add(
-                new PeerReply.RangeSummary(request.reverse() ? span.lowestKey() : span.highestKey(), digest, count));
+        PeerReply.RangeSummary summary =
+                new PeerReply.RangeSummary(request.reverse() ? span.lowestKey() : span.highestKey(), digest, count);
+        summaries.add(summary);
+        keyBytes += keyBytesOf(summary);
+    }
+
+    private static int keyBytesOf(PeerReply.RangeSummary summary) {
+        return summary.lastSortKey() == null ? 0 : summary.lastSortKey().length();
     }
 
     /** The end has a summary like any key, since an owner that lacks the last keys reaches it too. */
@@ -41,7 +50,7 @@ final class SpanAnswer {
     }
 
     boolean isFull() {
-        return summaries.size() >= MAX_SUMMARIES;
+        return summaries.size() >= MAX_SUMMARIES || keyBytes >= MAX_KEY_BYTES;
     }
 
     PeerReply reply(boolean blocked) {

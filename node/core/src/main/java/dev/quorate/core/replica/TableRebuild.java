@@ -113,7 +113,7 @@ final class TableRebuild {
             return;
         }
         if (listsGroups) {
-            local.records().order().add(batch, record.key());
+            local.records().order().add(batch, record);
         }
         if (lost.contains(Table.MERKLE)) {
             leaves.add(MerkleTree.leafOf(hash), local.tree().digest(hash, record.object()), 1);

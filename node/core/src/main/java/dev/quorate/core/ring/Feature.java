@@ -14,6 +14,8 @@ public enum Feature {
     WHOLE_BACKUPS(12),
     /** Queries pass deleted keys, and count keys, by summaries that the owners keep. */
     SPAN_SUMMARIES(12),
+    /** A sort key may have more than 480 bytes, and fill its key. */
+    LONG_SORT_KEYS(12),
     /** A waiting call of a feed asks the members to wake it, and does not poll. */
     WAKE_UPS(12),
     /** A step of a scan sends each owner one request for all its slots. */

@@ -1,14 +1,14 @@
 package dev.quorate.core.storage;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.Check;
-import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage.KeyRange;
-import java.util.ArrayList;
-import java.util.Arrays;
+import dev.quorate.core.version.IndexEntry;
+import dev.quorate.core.version.StoredRecord;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -20,15 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The index that lists the keys of each group in the order of their sort keys. Records lie in the order of their hashes, so a query lists this table and
  * then looks each record up. Confined to the event loop.
  *
- * <p>Every record of a bucket with a separator has an entry, also a tombstone, and both are written and erased in one batch (groups.md Q2). After damage
- * an entry may lack its record, so a reader must expect that.
+ * <p>Every record of a bucket with a separator that {@link #isListed} has an entry, and both change in one batch (groups.md Q2). After damage an entry
+ * may lack its record, so a reader must expect that.
  */
 public final class OrderTable {
-    /** Sorts after every sort key. */
-    private static final Bytes ABOVE_ALL = filled(GroupedKey.MAX_SORT_KEY_LENGTH + 1);
-
-    private static final int PAGE_BYTES = 1 << 20;
-
     /** Says where a key belongs in the table. */
     public interface OrderKeys {
         /** Null for a key that has no entry, since its bucket has no separator. */
@@ -39,33 +34,47 @@ public final class OrderTable {
     /** The key of an entry: the hash of a group, and a sort key. */
     public record OrderKey(KeyHash group, Bytes sortKey) {
         public Bytes toBytes() {
-            return group.toBytes().concat(sortKey);
+            return OrderLayout.keyOf(group, sortKey);
         }
     }
 
     /**
      * A part of a group's sort keys, in the direction that was asked for.
      *
-     * @param resumeAfter the last sort key that storage has read, which may be an erased one; null at the end of the range. Few or no keys do not mean
+     * @param resumeAfter the last sort key that the listing covers, which may be an erased one; null at the end of the range. Few or no keys do not mean
      *     the end
      */
     public record Listing(List<Bytes> sortKeys, @Nullable Bytes resumeAfter) {}
 
     private final Storage storage;
+    private final EventLoop loop;
     private final OrderKeys orderKeys;
     private final SpanCache spans;
     private final UnlistedLeaves unlisted;
     // Damaged entries that a repair will drop, unless it finds that a record needs their place.
     private final SortedSet<Bytes> condemned = new TreeSet<>();
     private final Metrics.Counter damaged;
+    private final Metrics.Counter furtherPages;
 
-    OrderTable(Storage storage, OrderKeys orderKeys, Metrics metrics) {
+    OrderTable(Storage storage, EventLoop loop, OrderKeys orderKeys, Metrics metrics) {
+        this.loop = loop;
         this.storage = storage;
         this.spans = new SpanCache(metrics);
         this.unlisted = new UnlistedLeaves(storage, spans);
         this.orderKeys = orderKeys;
         this.damaged = metrics.counter(
                 "order_listings_damaged_total", "Listings of the table order that met a wrong checksum");
+        this.furtherPages = metrics.counter(
+                "order_long_key_pages_total",
+                "Further pages of the table order that listings read to sort keys with equal first 480 bytes");
+    }
+
+    /**
+     * Whether the record has an entry, if its bucket has a separator. A tombstone has one, since it must hide the value on an owner that missed the delete.
+     * A deleted entry of an index has none: queries check what they find, and would otherwise pass all that has left a partition (indexes.md IX12).
+     */
+    public static boolean isListed(StoredRecord record) {
+        return !(record.object().isDeleted() && IndexEntry.isEntry(record.object()));
     }
 
     public UnlistedLeaves unlisted() {
@@ -84,17 +93,36 @@ public final class OrderTable {
         }
     }
 
-    /** Adds the entry of a key to the batch, if its bucket has a separator. */
-    public void add(WriteBatch batch, Key key) {
-        OrderKey entry = orderKeys.of(key);
-        if (entry != null) {
-            Bytes at = entry.toBytes();
-            condemned.remove(at);
-            batch.andPut(Table.ORDER, at, OrderChecksum.of(at));
+    /** Adds what the change of a record needs to its batch. {@code held} is null if there was none, or it is unknown; {@code record} if it is erased. */
+    void index(WriteBatch batch, @Nullable StoredRecord held, @Nullable StoredRecord record) {
+        if (record != null && isListed(record)) {
+            if (held == null || !isListed(held)) {
+                add(batch, record);
+            }
+        } else if (held != null && isListed(held)) {
+            delete(batch, held.key());
+        } else if (held == null && record != null) {
+            // Damage may have left the entry of an earlier record.
+            delete(batch, record.key());
         }
     }
 
-    void delete(WriteBatch batch, Key key) {
+    /** Adds the entry of a record to the batch, if it should have one. */
+    public void add(WriteBatch batch, StoredRecord record) {
+        OrderKey entry = entryOf(record);
+        if (entry != null) {
+            Bytes at = entry.toBytes();
+            condemned.remove(at);
+            batch.andPut(Table.ORDER, at, OrderLayout.valueOf(at, entry.sortKey()));
+        }
+    }
+
+    private @Nullable OrderKey entryOf(StoredRecord record) {
+        OrderKey entry = orderKeys.of(record.key());
+        return entry != null && isListed(record) ? entry : null;
+    }
+
+    private void delete(WriteBatch batch, Key key) {
         OrderKey entry = orderKeys.of(key);
         if (entry != null) {
             batch.andDelete(Table.ORDER, entry.toBytes());
@@ -104,57 +132,61 @@ public final class OrderTable {
     /**
      * Lists the sort keys of a group. The stage fails if the table cannot be read, or if a key could be missing because of damage.
      *
-     * @param sortKeys each bound has at most one byte more than the longest sort key. Continue with {@link KeyRange#after} or {@link KeyRange#before}
+     * @param sortKeys with bounds of any length. Continue with {@link KeyRange#after} or {@link KeyRange#before}
      * @param reverse begins with the highest key
      */
     public CompletionStage<Listing> list(KeyHash group, KeyRange sortKeys, boolean reverse, int maxEntries) {
-        Bytes end = sortKeys.endExclusive() == null ? ABOVE_ALL : sortKeys.endExclusive();
-        Check.argument(
-                Math.max(sortKeys.from().length(), end.length()) <= ABOVE_ALL.length(),
-                "a bound is longer than any sort key");
-        KeyRange range =
-                new KeyRange(new OrderKey(group, sortKeys.from()).toBytes(), new OrderKey(group, end).toBytes());
+        CompletableFuture<Listing> done = new CompletableFuture<>();
         if (unlisted.contains(MerkleTree.leafOf(group))) {
-            return beingRestored(group);
+            done.completeExceptionally(beingRestored(group));
+        } else if (sortKeys.isEmpty()) {
+            done.complete(new Listing(List.of(), null));
+        } else {
+            readPage(group, new OrderListing(group, sortKeys, reverse, maxEntries), done);
         }
-        if (range.isEmpty()) {
-            return CompletableFuture.completedFuture(new Listing(List.of(), null));
-        }
-        Storage.ScanBudget budget = new Storage.ScanBudget(maxEntries, PAGE_BYTES);
-        return (reverse ? storage.scanOrderDescending(range, budget) : storage.scan(Table.ORDER, range, budget))
-                .thenCompose(page -> listing(group, page));
+        return done;
     }
 
-    private CompletionStage<Listing> listing(KeyHash group, Storage.Page page) {
+    private void readPage(KeyHash group, OrderListing listing, CompletableFuture<Listing> done) {
+        Watched.whenComplete(listing.scanIn(storage), loop, (page, failure) -> {
+            if (page == null || !isComplete(group, page)) {
+                done.completeExceptionally(failure == null ? beingRestored(group) : failure);
+                return;
+            }
+            Listing whole = listing.take(page);
+            if (whole == null) {
+                furtherPages.increment();
+                // As a task, so that other clients get their turn.
+                loop.execute(() -> readPage(group, listing, done));
+            } else {
+                done.complete(whole);
+            }
+        });
+    }
+
+    private boolean isComplete(KeyHash group, Storage.Page page) {
         int leaf = MerkleTree.leafOf(group);
         if (!page.entries().stream().allMatch(OrderChecksum::isSound)) {
             // The damage may have changed the entry's key, so any page of the group may lack it.
             damaged.increment();
             unlisted.add(leaf);
         }
-        if (unlisted.contains(leaf)) {
-            return beingRestored(group);
-        }
-        List<Bytes> sortKeys = new ArrayList<>(page.entries().size());
-        page.entries().forEach(entry -> sortKeys.add(sortKeyIn(entry.key())));
-        Bytes last = page.resumeAfter();
-        return CompletableFuture.completedFuture(new Listing(sortKeys, last == null ? null : sortKeyIn(last)));
+        return !unlisted.contains(leaf);
     }
 
-    private static CompletionStage<Listing> beingRestored(KeyHash group) {
-        return CompletableFuture.failedFuture(
-                new IllegalStateException("the entries of the partition " + group + " are being restored"));
+    private static IllegalStateException beingRestored(KeyHash group) {
+        return new IllegalStateException("the entries of the partition " + group + " are being restored");
     }
 
-    /** Whether the key of a record has a sound entry, or needs none. */
-    public CompletionStage<Boolean> lists(Key key) {
-        OrderKey entry = orderKeys.of(key);
+    /** Whether a record has a sound entry, or needs none. */
+    public CompletionStage<Boolean> lists(StoredRecord record) {
+        OrderKey entry = entryOf(record);
         if (entry == null) {
             return CompletableFuture.completedFuture(true);
         }
         Bytes at = entry.toBytes();
         return storage.get(Table.ORDER, at).thenApply(value -> {
-            boolean sound = OrderChecksum.of(at).equals(value);
+            boolean sound = OrderLayout.valueOf(at, entry.sortKey()).equals(value);
             if (sound) {
                 // It was written again after the damaged one had been read.
                 condemned.remove(at);
@@ -180,15 +212,5 @@ public final class OrderTable {
     /** Leaves the noted entries where they are. */
     public void spareCondemned() {
         condemned.clear();
-    }
-
-    private static Bytes sortKeyIn(Bytes at) {
-        return Bytes.owning(Arrays.copyOfRange(at.unsafeArray(), KeyHash.LENGTH, at.length()));
-    }
-
-    private static Bytes filled(int length) {
-        byte[] highest = new byte[length];
-        Arrays.fill(highest, (byte) 0xff);
-        return Bytes.owning(highest);
     }
 }

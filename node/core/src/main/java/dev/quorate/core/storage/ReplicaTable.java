@@ -82,7 +82,7 @@ public final class ReplicaTable {
             OrderTable.OrderKeys orderKeys,
             Metrics metrics) {
         this.due = new DueTable(storage, schedule);
-        this.order = new OrderTable(storage, orderKeys, metrics);
+        this.order = new OrderTable(storage, loop, orderKeys, metrics);
         this.storage = storage;
         this.loop = loop;
         this.joint = new JointCommit(storage, loop);
@@ -115,7 +115,7 @@ public final class ReplicaTable {
         return due;
     }
 
-    /** The index of sort keys. It follows the records that this table creates and erases. */
+    /** The index of sort keys. It follows the records that this table stores and erases. */
     public OrderTable order() {
         return order;
     }
@@ -262,9 +262,7 @@ public final class ReplicaTable {
         Check.state(held == null || held.key().equals(record.key()), "a record replaces that of another key");
         hints.index(batch, hash, held, record);
         due.index(batch, hash, held, record);
-        if (held == null) {
-            order.add(batch, record.key());
-        }
+        order.index(batch, held, record);
         addToLeaf(batch, hash, held, record, delta);
         // A forwarder may complete the changes of clients, which must find this one in storage.
         CompletionStage<Storage.Durable> durable =
@@ -294,7 +292,7 @@ public final class ReplicaTable {
         hints.index(batch, hash, held, null);
         changes[indexOf(hash)]++;
         order.changed(held.key());
-        order.delete(batch, held.key());
+        order.index(batch, held, null);
         addToLeaf(batch, hash, held, null, delta(hash, held, null));
         return joint.commit(hash, batch);
     }
@@ -326,7 +324,7 @@ public final class ReplicaTable {
         hints.index(batch, hash, null, record);
         if (record != null) {
             due.index(batch, hash, null, record);
-            order.add(batch, record.key());
+            order.index(batch, null, record);
         }
         removals.add(hash);
         addToLeaf(batch, hash, null, record, delta(hash, null, record));

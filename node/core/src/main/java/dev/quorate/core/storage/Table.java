@@ -20,8 +20,8 @@ public enum Table {
     /** Bucket (4 bytes), stamp (8 bytes) and key hash to the key that has changed: {@link ChangeTable}. */
     CHANGES(7),
     /**
-     * Group hash (16 bytes) and sort key to a checksum of both, for each record of a bucket with a separator. It is the only table that can be read in
-     * both directions: {@link Storage#scanOrderDescending}.
+     * Group hash (16 bytes) and sort key to a checksum of both, for the records of buckets with a separator: {@link OrderLayout}. It is the only table that
+     * can be read in both directions: {@link Storage#scanOrderDescending}.
      */
     ORDER(8);
 

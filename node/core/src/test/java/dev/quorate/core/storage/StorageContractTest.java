@@ -96,6 +96,18 @@ public abstract class StorageContractTest {
     }
 
     @Test
+    void sortKeysOfAnyLengthAreListedAsASortedSetHasThem() {
+        for (int seed = 0; seed < Math.min(seeds(), 40); seed++) {
+            new OrderListingLaw(host(), seed).holdsForAnyKeys();
+        }
+    }
+
+    @Test
+    void manySortKeysThatShareTheirFirst480BytesAreListedInOrder() {
+        new OrderListingLaw(host(), 0).holdsForOneTieOf(1000);
+    }
+
+    @Test
     void commitIsVisibleBeforeItIsDurable() {
         CompletionStage<@Nullable Bytes> read = host().<CompletionStage<@Nullable Bytes>>onLoop(() -> {
             ignoringOutcome(host().storage().commit(WriteBatch.put(Table.DATA, key("a"), value("1"))));

@@ -533,7 +533,8 @@ public final class StatusMapping {
                 invalid(
                         "key",
                         "The " + d.or("part", "key") + " has " + d.or("bytes", "too many")
-                                + " bytes, more than the limit of " + d.or("limit", "2048") + ".");
+                                + " bytes, more than the limit of " + d.or("limit", "2048") + "."
+                                + (d.values().containsKey("advice") ? " " + d.or("advice", "") + "." : ""));
             case VALUE_TOO_LARGE ->
                 invalid(
                         "value",

@@ -181,11 +181,11 @@ class QueryCallTest {
                 "end",
                 "begins with the prefix 'chat7/'");
         assertRefused(
-                query("chat7/" + "x".repeat(481)),
+                query("chat7/" + "x".repeat(2043)),
                 Status.Code.INVALID_ARGUMENT,
                 "KEY_TOO_LARGE",
-                "sort key has 481 bytes",
-                "480");
+                "key has 2049 bytes",
+                "2048");
         assertRefused(
                 query("chat7/").setOptions(ReadOptions.newBuilder().setConsistencyValue(99)),
                 Status.Code.INVALID_ARGUMENT,

@@ -4,13 +4,17 @@ import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.SipHash;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.storage.ObjectDigest;
+import dev.quorate.core.storage.OrderTable;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.CorruptRecordException;
+import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.version.RecordCodec;
+import dev.quorate.core.version.StoredRecord;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimDisk;
 import dev.quorate.simulation.world.SimProcess;
@@ -27,19 +31,22 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>I50: a record lies under the first 4 bytes of its group's hash and the last 12 of its key's
- *   <li>I51: after each crash and at the end, every record has its entry in the table {@code order}, and only damage leaves an entry without a record
+ *   <li>I51: after each crash and at the end, every record that should be listed has its entry in the table {@code order}, and only damage leaves any other
  *   <li>I52: each summary that a node keeps has the digest of the records in its span
  * </ul>
  */
 final class OrderWitness {
     private static final int GROUP_BYTES = 4;
+    private static final int HEAD_END = KeyHash.LENGTH + 480;
 
     private final RecordCodec codec = new RecordCodec();
     private final SimCluster cluster;
     private final KeyHasher hasher;
     private final Findings findings;
-    // By hash, the entry of each grouped record that any machine has stored.
+    // By hash, the hash of the group and the sort key of each grouped record that any machine has stored.
     private final Map<Bytes, Bytes> entries = new TreeMap<>();
+    // The hashes of those that are entries of an index, whose listing depends on their state.
+    private final Set<Bytes> ofIndexes = new TreeSet<>();
     // The entries whose record any machine has lost to damage. Disks are copied between machines.
     private final Set<Bytes> bereaved = new TreeSet<>();
 
@@ -58,50 +65,70 @@ final class OrderWitness {
             if (record == null && process.storage().wasReadDamaged(change.key())) {
                 lost(List.of(change.key()));
             } else if (record != null && cluster.ring().hasSeparators() && !entries.containsKey(change.key())) {
-                stored(
-                        process.name().toString(),
-                        change.key(),
-                        codec.decode(record).key());
+                stored(process.name().toString(), change.key(), codec.decode(record));
             }
         }
     }
 
-    private void stored(String node, Bytes at, Key key) {
+    private void stored(String node, Bytes at, StoredRecord record) {
+        Key key = record.key();
         Bytes separator = cluster.ring().separatorOf(key);
         if (separator.isEmpty()) {
             return;
         }
-        String name = key.bytes().utf8();
-        int end = name.indexOf(separator.utf8()) + 1;
-        Bytes group = hasher.hash(new Key(key.bucketId(), Bytes.utf8(name.substring(0, end))))
+        byte[] name = key.bytes().unsafeArray();
+        int end = 1;
+        while (name[end - 1] != separator.at(0)) {
+            end++;
+        }
+        Bytes group = hasher.hash(new Key(key.bucketId(), Bytes.owning(Arrays.copyOf(name, end))))
                 .toBytes();
         byte[] expected = hasher.hash(key).toBytes().toByteArray();
         System.arraycopy(group.unsafeArray(), 0, expected, 0, GROUP_BYTES);
         if (!Arrays.equals(expected, at.unsafeArray())) {
             findings.violated(
                     "I50",
-                    name,
+                    key.bytes().utf8(),
                     node + " stores it under " + at.hex() + ", not " + KeyHash.fromBytes(Bytes.owning(expected)));
         }
-        entries.put(at, group.concat(Bytes.utf8(name.substring(end))));
+        entries.put(at, group.concat(Bytes.owning(Arrays.copyOfRange(name, end, name.length))));
+        if (IndexEntry.isEntry(record.object())) {
+            ofIndexes.add(at);
+        }
+    }
+
+    /** The key in the table for a group's hash that is followed by a sort key. */
+    private static Bytes keyInTable(Bytes entry) {
+        if (entry.length() <= HEAD_END) {
+            return entry;
+        }
+        byte[] whole = entry.unsafeArray();
+        Bytes hash = new SipHash(Bytes.owning(Arrays.copyOf(whole, KeyHash.LENGTH)))
+                .hash(Arrays.copyOfRange(whole, KeyHash.LENGTH, whole.length))
+                .toBytes();
+        byte[] key = Arrays.copyOf(whole, WriteBatch.MAX_KEY_LENGTH);
+        System.arraycopy(hash.unsafeArray(), 0, key, HEAD_END, key.length - HEAD_END);
+        return Bytes.owning(key);
     }
 
     /** Damage has removed the records with these hashes, which leaves their entries behind. */
     void lost(List<Bytes> hashes) {
-        hashes.stream().filter(entries::containsKey).map(entries::get).forEach(bereaved::add);
+        hashes.stream()
+                .filter(entries::containsKey)
+                .map(entries::get)
+                .map(OrderWitness::keyInTable)
+                .forEach(bereaved::add);
     }
 
     /** Checks what a crash has left on a disk. */
     void starting(int machine, SimDisk disk) {
         if (disk.boot() == 0) {
             // A restored disk has records that no machine of this cluster has stored.
-            disk.table(Table.DATA)
-                    .forEach((at, record) ->
-                            stored("n" + machine, at, codec.decode(record).key()));
+            disk.table(Table.DATA).forEach((at, record) -> stored("n" + machine, at, codec.decode(record)));
         }
         compare(
                 "n" + machine + " starts",
-                disk.table(Table.DATA).keySet(),
+                disk.table(Table.DATA),
                 disk.table(Table.ORDER).keySet());
     }
 
@@ -145,20 +172,29 @@ final class OrderWitness {
             checkSpans(process);
             compare(
                     process.name() + " ends",
-                    process.storage().content(Table.DATA).keySet(),
+                    process.storage().content(Table.DATA),
                     process.storage().content(Table.ORDER).keySet());
         }
     }
 
-    private void compare(String moment, Set<Bytes> hashes, Set<Bytes> listed) {
+    private void compare(String moment, Map<Bytes, Bytes> records, Set<Bytes> listed) {
         Set<Bytes> surplus = new TreeSet<>(listed);
-        for (Bytes hash : hashes) {
+        records.forEach((hash, record) -> {
             Bytes entry = entries.get(hash);
-            if (entry != null && !surplus.remove(entry)) {
-                findings.violated("I51", hash.hex(), moment + " with a record that has no entry");
+            if (entry == null) {
+                return;
             }
-        }
+            try {
+                if ((!ofIndexes.contains(hash) || OrderTable.isListed(codec.decode(record)))
+                        && !surplus.remove(keyInTable(entry))) {
+                    findings.violated("I51", hash.hex(), moment + " with a record that has no entry");
+                }
+            } catch (CorruptRecordException damaged) {
+                // It may have been live or deleted.
+                surplus.remove(keyInTable(entry));
+            }
+        });
         surplus.removeAll(bereaved);
-        surplus.forEach(entry -> findings.violated("I51", entry.hex(), moment + " with an entry that has no record"));
+        surplus.forEach(entry -> findings.violated("I51", entry.hex(), moment + " with an entry that no record needs"));
     }
 }

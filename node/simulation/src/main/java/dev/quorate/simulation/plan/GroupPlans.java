@@ -13,7 +13,7 @@ public final class GroupPlans {
 
     private GroupPlans() {}
 
-    /** With even seeds, processes have several event loops. */
+    /** With even seeds, processes have several event loops. Two of five seeds have long sort keys. */
     public static Plan plan(long seed) {
         return plan(seed, seed % 2 == 0 ? SimLoops.MAX : 1);
     }
@@ -30,7 +30,7 @@ public final class GroupPlans {
             case 7 -> PlanGenerator.withLoops(DamagePlans.plan(seed), mostLoops);
             default -> MixedPlans.plan(seed, random.pick(mixturesAtTheLatestLevel()), mostLoops);
         };
-        return QueryPlans.addTo(plan.withGrouping(Grouping.always(seed)), QUERIED_TYPES);
+        return QueryPlans.addTo(plan.withGrouping(Grouping.always(seed)), QUERIED_TYPES, Math.floorMod(seed, 5) >= 3);
     }
 
     private static List<MixedPlans.Mixture> mixturesAtTheLatestLevel() {

@@ -2,6 +2,7 @@ package dev.quorate.simulation.plan;
 
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.workload.QueryWorkload;
 import dev.quorate.simulation.world.ClusterSpec;
@@ -20,6 +21,11 @@ final class QueryPlans {
      * @param typeCount how many bucket types the seed chooses. Each gets a group, and makes the run longer
      */
     static Plan addTo(Plan plan, int typeCount) {
+        return addTo(plan, typeCount, false);
+    }
+
+    /** @param longKeys whether the groups have long sort keys, if all clusters begin at a level that allows them */
+    static Plan addTo(Plan plan, int typeCount, boolean longKeys) {
         ClusterSpec first = plan.first();
         boolean hasThem = plan.workloads().stream().anyMatch(QueryWorkload.class::isInstance);
         if (hasThem || !plan.grouping().isOn() || first.has(Fault.Kind.ALL_CLOCKS_WRONG)) {
@@ -39,6 +45,9 @@ final class QueryPlans {
                 random,
                 random.between(40L * typeCount, 100L * typeCount),
                 first.setup().chaosNanos());
-        return plan.plus(new QueryWorkload(types, random.pick(List.of(Bucket.Repair.values())), steps));
+        boolean allowed = plan.clusters().stream()
+                .allMatch(cluster -> cluster.deployment().level() >= Feature.LONG_SORT_KEYS.level());
+        return plan.plus(
+                new QueryWorkload(types, random.pick(List.of(Bucket.Repair.values())), longKeys && allowed, steps));
     }
 }

@@ -1,6 +1,8 @@
 package dev.quorate.simulation.workload;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.GroupedKey;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
@@ -18,8 +20,9 @@ import java.util.Optional;
  * plan needs a grouping, and its clusters anti-entropy.
  *
  * @param repair of the bucket of siblings
+ * @param longKeys whether most sort keys have over 480 bytes, which needs the latest level
  */
-public record QueryWorkload(List<BucketType> types, Bucket.Repair repair, List<Moment> steps)
+public record QueryWorkload(List<BucketType> types, Bucket.Repair repair, boolean longKeys, List<Moment> steps)
         implements Workload<Moment> {
     private static final String PREFIX = "queried-";
     private static final int KEYS = 6;
@@ -31,7 +34,7 @@ public record QueryWorkload(List<BucketType> types, Bucket.Repair repair, List<M
 
     @Override
     public QueryWorkload withSteps(List<Moment> fewer) {
-        return new QueryWorkload(types, repair, fewer);
+        return new QueryWorkload(types, repair, longKeys, fewer);
     }
 
     @Override
@@ -55,7 +58,7 @@ public record QueryWorkload(List<BucketType> types, Bucket.Repair repair, List<M
 
     @Override
     public Clients start(Stage stage) {
-        return new GroupClients(stage, steps);
+        return new GroupClients(stage, longKeys, steps);
     }
 
     /** The clients of all groups in one run. */
@@ -64,11 +67,13 @@ public record QueryWorkload(List<BucketType> types, Bucket.Repair repair, List<M
         private record UsedGroup(QueryingClient client, List<SimCluster> clusters) {}
 
         private final Stage stage;
+        private final boolean longKeys;
         private final SimRandom random;
         private final ClientChannel channel;
         private final List<UsedGroup> groups = new ArrayList<>();
 
-        GroupClients(Stage stage, List<Moment> steps) {
+        GroupClients(Stage stage, boolean longKeys, List<Moment> steps) {
+            this.longKeys = longKeys;
             this.stage = stage;
             this.random = stage.world().random("queries", 0);
             this.channel = new ClientChannel(stage.fleet(), CLIENT);
@@ -84,8 +89,7 @@ public record QueryWorkload(List<BucketType> types, Bucket.Repair repair, List<M
             String group = "group" + random.nextInt(100) + bucket.separator().utf8();
             List<QueriedKey> keys = new ArrayList<>();
             for (int number = 0; number < KEYS; number++) {
-                // The first key has the empty sort key.
-                String name = group + (number == 0 ? "" : "k" + number);
+                String name = group + sortKey(number, Key.MAX_LENGTH - group.length());
                 keys.add(
                         switch (bucket.type()) {
                             case SIBLINGS -> new QueriedSiblings(stage, random, bucket, name);
@@ -98,6 +102,17 @@ public record QueryWorkload(List<BucketType> types, Bucket.Repair repair, List<M
             return new UsedGroup(
                     new QueryingClient(stage, random, bucket, Bytes.utf8(group), keys),
                     roams ? stage.fleet().clusters() : List.of(stage.fleet().first()));
+        }
+
+        /** They ascend, from the empty one on. Of the long ones, all but the last share their first 480 bytes. */
+        private String sortKey(int number, int maxLength) {
+            if (number == 0 || !longKeys) {
+                return number == 0 ? "" : "k" + number;
+            }
+            String head = (number == KEYS - 1 ? "l" : "k").repeat(GroupedKey.MAX_SHORT_SORT_KEY_LENGTH);
+            return number == 1
+                    ? head
+                    : head + String.valueOf(number).repeat(number == 3 ? maxLength - head.length() : 1);
         }
 
         private void step() {

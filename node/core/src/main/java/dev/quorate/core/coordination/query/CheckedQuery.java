@@ -34,10 +34,10 @@ record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boole
                     .with("cause", "it has no separator")
                     .with("advice", "scan it, or copy its keys into a bucket that was created with --separator"));
         }
-        GroupedKey prefix = split(bucket, query.prefix(), "prefix");
-        Bytes start = bound(bucket, query, query.start(), "start");
-        Bytes end = bound(bucket, query, query.end(), "end");
-        Bytes after = bound(bucket, query, query.after(), "after");
+        GroupedKey prefix = split(gate, bucket, query.prefix(), "prefix");
+        Bytes start = bound(gate, bucket, query, query.start(), "start");
+        Bytes end = bound(gate, bucket, query, query.end(), "end");
+        Bytes after = bound(gate, bucket, query, query.after(), "after");
         if (start != null && end != null && start.compareTo(end) > 0) {
             throw ClientGate.invalid("start", "it is above end; start is the lower bound, also in a reverse query");
         }
@@ -63,17 +63,17 @@ record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boole
                 query.keysOnly() || query.countOnly());
     }
 
-    private static GroupedKey split(Bucket bucket, Bytes bytes, String field) throws RefusedException {
+    private static GroupedKey split(ClientGate gate, Bucket bucket, Bytes bytes, String field) throws RefusedException {
         if (bytes.length() > Key.MAX_LENGTH) {
             throw new RefusedException(Failure.of(Failure.Kind.KEY_TOO_LARGE)
                     .with("bytes", bytes.length())
                     .with("limit", Key.MAX_LENGTH));
         }
-        return ClientGate.grouped(bucket, new Key(bucket.id(), bytes), field);
+        return gate.grouped(bucket, new Key(bucket.id(), bytes), field);
     }
 
     /** The sort key of a bound; null if the client has given none. */
-    private static @Nullable Bytes bound(Bucket bucket, ClientQuery query, Bytes key, String field)
+    private static @Nullable Bytes bound(ClientGate gate, Bucket bucket, ClientQuery query, Bytes key, String field)
             throws RefusedException {
         if (key.isEmpty()) {
             return null;
@@ -86,7 +86,7 @@ record CheckedQuery(GetCommand read, KeyHash groupHash, KeyRange sortKeys, boole
                     "it must be a whole key that begins with the prefix '" + query.prefix() + "', and is '" + key
                             + "'");
         }
-        return split(bucket, key, field).sortKey();
+        return split(gate, bucket, key, field).sortKey();
     }
 
     /** The first bytes above all that begin with the prefix; null if there are none. */

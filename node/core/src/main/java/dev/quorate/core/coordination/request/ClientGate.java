@@ -124,7 +124,7 @@ public final class ClientGate {
      *
      * @param field of the request, for the error
      */
-    public static GroupedKey grouped(Bucket bucket, Key key, String field) throws RefusedException {
+    public GroupedKey grouped(Bucket bucket, Key key, String field) throws RefusedException {
         GroupedKey grouped = GroupedKey.split(key, bucket.separator());
         if (grouped == null) {
             Bytes separator = bucket.separator();
@@ -134,11 +134,16 @@ public final class ClientGate {
                             + " it must begin with a partition key of at least one byte and the separator '" + separator
                             + "', as in 'chat7" + separator + "000042'");
         }
-        if (grouped.sortKey().length() > GroupedKey.MAX_SORT_KEY_LENGTH) {
+        if (grouped.sortKey().length() > GroupedKey.MAX_SHORT_SORT_KEY_LENGTH
+                && !local.node().ring().state().allows(Feature.LONG_SORT_KEYS)) {
             throw new RefusedException(Failure.of(Failure.Kind.KEY_TOO_LARGE)
                     .with("part", "sort key")
                     .with("bytes", grouped.sortKey().length())
-                    .with("limit", GroupedKey.MAX_SORT_KEY_LENGTH));
+                    .with("limit", GroupedKey.MAX_SHORT_SORT_KEY_LENGTH)
+                    .with(
+                            "advice",
+                            "Longer ones need level " + Feature.LONG_SORT_KEYS.level()
+                                    + ": upgrade all nodes, and run 'kvctl cluster upgrade'"));
         }
         return grouped;
     }

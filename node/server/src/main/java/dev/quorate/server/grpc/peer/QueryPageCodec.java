@@ -1,7 +1,7 @@
 package dev.quorate.server.grpc.peer;
 
 import dev.quorate.core.model.Check;
-import dev.quorate.core.model.GroupedKey;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -13,8 +13,8 @@ import dev.quorate.server.grpc.ProtoValues;
 
 /** The messages of queries between nodes. Decoders throw as those of {@link PeerCodec} do. */
 final class QueryPageCodec {
-    /** The bound behind a sort key has one more byte. */
-    private static final int LONGEST_BOUND = GroupedKey.MAX_SORT_KEY_LENGTH + 1;
+    /** A sort key is shorter than its key by more than the one byte that the bound behind it adds. */
+    private static final int MAX_BOUND_BYTES = Key.MAX_LENGTH;
 
     private QueryPageCodec() {}
 
@@ -39,7 +39,7 @@ final class QueryPageCodec {
                 "a page of %s entries",
                 message.getMaxEntries());
         int boundBytes = Math.max(message.getStart().size(), message.getEnd().size());
-        Check.argument(boundBytes <= LONGEST_BOUND, "a bound of %s bytes", boundBytes);
+        Check.argument(boundBytes <= MAX_BOUND_BYTES, "a bound of %s bytes", boundBytes);
         return new PeerRequest.QueryPage(
                 PeerCodec.key(message.getGroup()),
                 message.getRowEpoch(),
