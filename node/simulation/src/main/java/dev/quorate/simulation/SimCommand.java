@@ -7,6 +7,7 @@ import dev.quorate.simulation.plan.FirstRingPlans;
 import dev.quorate.simulation.plan.GivingUpPlans;
 import dev.quorate.simulation.plan.GroupPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
+import dev.quorate.simulation.plan.IndexPlans;
 import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LimpingPlans;
 import dev.quorate.simulation.plan.LinkPlans;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfChanges.class,
             SimCommand.OfLinearizable.class,
             SimCommand.OfTransactions.class,
+            SimCommand.OfIndexes.class,
             SimCommand.OfLimping.class,
             SimCommand.OfSlowLines.class,
             SimCommand.OfPauses.class,
@@ -225,6 +227,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return TransactionPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim indexes}. */
+    @Command(
+            name = "indexes",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run clusters with faults, builds and snapshots, and check that indexes are never stale.")
+    static final class OfIndexes extends SweepCommand {
+        OfIndexes() {
+            super("sim indexes", List.of("index_", "sim_index_", "restored_index_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return IndexPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return IndexPlans.plan(seed, mostLoops);
         }
     }
 

@@ -90,8 +90,9 @@ final class OrderSearch {
                 .filter(i -> calls.get(i).startNanos <= firstEndNanos)
                 .toArray();
         for (int i : possible) {
-            if (i < answered && register.equals(after(calls.get(i), register))) {
-                // A call that fits and changes nothing excludes no order.
+            boolean wrote = calls.get(i).isWrite() && calls.get(i).ending == Ending.DONE;
+            if (i < answered && !wrote && register.equals(after(calls.get(i), register))) {
+                // A read that fits and changes nothing excludes no order.
                 return search(without(left, i), register, 0);
             }
         }
@@ -125,6 +126,9 @@ final class OrderSearch {
     }
 
     private @Nullable Register afterRead(RegisterCall read, Register register) {
+        if (read.excluded != 0) {
+            return (register.value & read.excluded) == 0 ? register : null;
+        }
         if (read.value == RegisterCall.ANY) {
             return register.value != 0 ? register : null;
         }
@@ -147,7 +151,7 @@ final class OrderSearch {
             value += before.value;
             until = write.ensuresExpiry && before.livesUntilNanos == NEVER ? until : before.livesUntilNanos;
         }
-        if (write.ending == Ending.UNKNOWN) {
+        if (write.version == RegisterCall.ANY) {
             return new Register(value, before.version, false, until);
         }
         boolean fits = write.version > before.version && (write.value == RegisterCall.ANY || write.value == value);

@@ -7,6 +7,7 @@ import dev.quorate.core.model.Decimal;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
@@ -49,6 +50,7 @@ public final class RegisterCall {
         CONDITION_FAILED
     }
 
+    private final ValueForm form;
     final Verb verb;
     final long bit;
     final long startNanos;
@@ -64,6 +66,8 @@ public final class RegisterCall {
     boolean ensuresExpiry;
 
     long value = ANY;
+    // The bits of the puts whose values a read cannot have met; 0 unless it has learnt no more than that.
+    long excluded;
     // Of the write itself, or of the value that a read or a failed condition met; 0 if that was none.
     long version = ANY;
     // Of the value that a read or an increment has shown; 0 if the answer does not tell.
@@ -71,7 +75,8 @@ public final class RegisterCall {
     private Bytes context = Bytes.EMPTY;
     private int attempt = 1;
 
-    RegisterCall(Verb verb, long bit, long startNanos) {
+    RegisterCall(ValueForm form, Verb verb, long bit, long startNanos) {
+        this.form = form;
         this.verb = verb;
         this.bit = bit;
         this.startNanos = startNanos;
@@ -90,7 +95,7 @@ public final class RegisterCall {
     }
 
     /** Gives a write an expiry, or makes a get a touch. */
-    public RegisterCall living(Duration time) {
+    public RegisterCall living(@Nullable Duration time) {
         life = time;
         return this;
     }
@@ -108,7 +113,7 @@ public final class RegisterCall {
     }
 
     RegisterCall withoutOutcome() {
-        RegisterCall open = new RegisterCall(verb, bit, startNanos);
+        RegisterCall open = new RegisterCall(form, verb, bit, startNanos);
         open.expectedVersion = expectedVersion;
         open.life = life;
         open.fixedMillis = fixedMillis;
@@ -122,6 +127,11 @@ public final class RegisterCall {
 
     public boolean isWrite() {
         return verb != Verb.GET;
+    }
+
+    /** Null for a delete. */
+    public @Nullable Bytes valueToPut() {
+        return verb == Verb.DELETE ? null : form.valueOf(bit);
     }
 
     /** The request as it is now, although it may reach a node after later attempts. */
@@ -141,7 +151,7 @@ public final class RegisterCall {
         ClientWrite write = new ClientWrite(
                 bucket,
                 Bytes.utf8(key),
-                verb == Verb.DELETE ? null : Decimal.text(bit),
+                valueToPut(),
                 context,
                 Consistency.DEFAULT,
                 none,
@@ -195,6 +205,22 @@ public final class RegisterCall {
         }
     }
 
+    /** The write was that action of a transaction, whose attempts have all ended. */
+    public void endedAsAction(Result<ClientTransaction.TransactionAnswer> result, int action, long nowNanos) {
+        if (result instanceof Result.Answered<ClientTransaction.TransactionAnswer> committed) {
+            long told = committed.answer().results().get(action).version();
+            end(Ending.DONE, verb == Verb.DELETE ? ANY : told, nowNanos);
+        } else if (result.match(answer -> false, failure -> failure.kind().nothingWritten())) {
+            end(Ending.NOTHING_DONE, ANY, nowNanos);
+        }
+    }
+
+    /** A query of an index has not shown the key, as it would have with the value of any of these puts. */
+    public void omitted(long puts, long nowNanos) {
+        excluded = puts;
+        end(Ending.DONE, ANY, nowNanos);
+    }
+
     /** A scan of the whole bucket has given this for the key; null if nothing. */
     public void scanned(ClientScan.@Nullable ScannedKey key, long nowNanos) {
         if (key == null) {
@@ -209,7 +235,7 @@ public final class RegisterCall {
     private void read(List<Sibling> siblings, long shownVersion, long nowNanos) {
         Check.state(siblings.size() <= 1, "a linearizable key has the siblings %s", siblings);
         end(Ending.DONE, shownVersion, nowNanos);
-        value = siblings.isEmpty() ? 0 : Decimal.parse(siblings.get(0).value()).orElseThrow();
+        value = siblings.isEmpty() ? 0 : form.numberIn(siblings.get(0).value());
         expiryMillis = siblings.isEmpty() ? 0 : siblings.get(0).expiryMillis();
     }
 
@@ -233,6 +259,7 @@ public final class RegisterCall {
                 + (ensuresExpiry ? " ensured" : "")
                 + ": " + ending
                 + (value == ANY ? "" : " " + writesIn(value))
+                + (excluded == 0 ? "" : " none of " + writesIn(excluded))
                 + (version == ANY ? "" : " version " + version)
                 + (expiryMillis == 0 || expiryMillis == ExpiryTimes.NEVER ? "" : " expires " + expiryMillis);
     }

@@ -16,19 +16,28 @@ public final class RegisterHistory {
     public static final int MAX_WRITES = 60;
 
     private final List<RegisterCall> calls = new ArrayList<>();
+    private final ValueForm form;
     private int writes;
+
+    public RegisterHistory() {
+        this(ValueForm.DECIMAL);
+    }
+
+    public RegisterHistory(ValueForm form) {
+        this.form = form;
+    }
 
     public RegisterCall begin(RegisterCall.Verb verb, long nowNanos) {
         boolean reads = verb == RegisterCall.Verb.GET;
         Check.state(reads || writes < MAX_WRITES, "a key takes at most %d writes", MAX_WRITES);
-        RegisterCall call = new RegisterCall(verb, reads ? 0 : 1L << writes++, nowNanos);
+        RegisterCall call = new RegisterCall(form, verb, reads ? 0 : 1L << writes++, nowNanos);
         calls.add(call);
         return call;
     }
 
     /** The history with which a cluster begins that is restored from that snapshot. */
     public RegisterHistory restored(SnapshotTimes times) {
-        RegisterHistory kept = new RegisterHistory();
+        RegisterHistory kept = new RegisterHistory(form);
         kept.writes = writes;
         for (RegisterCall call : calls) {
             if (call.endNanos < times.beganNanos()) {

@@ -80,9 +80,19 @@ final class UpgradeWitness {
         if (request instanceof PeerRequest.ScanSlots && !ring.latest().allows(Feature.SCANS_BY_OWNER)) {
             violated(message.from() + " sent " + request + " below the level of scans by owner");
         }
+        if (isOfIndexes(request) && !ring.latest().allows(Feature.INDEXES)) {
+            violated(message.from() + " sent " + request + " below the level of indexes");
+        }
         if (isOfTwoRoundCommit(request) && !ring.latest().allows(Feature.COMMIT_IN_TWO_ROUNDS)) {
             violated(message.from() + " sent " + request + " below the level of the commit in two rounds");
         }
+    }
+
+    private static boolean isOfIndexes(PeerRequest request) {
+        return request instanceof PeerRequest.StoreEntry
+                || request instanceof PeerRequest.Reindex
+                || request instanceof PeerRequest.AskBuilds
+                || request instanceof PeerRequest.Vote vote && vote.indexesSince() != 0;
     }
 
     /** A step on this node's own shard is no message, but the votes for its state are. */

@@ -22,6 +22,12 @@ public record Violation(String invariant, String key, String text) {
     /** The pages of a query gave keys out of order, twice or beyond their range, or did not advance. */
     public static final String PAGING = "paging";
 
+    /** A query of an index returned a key whose value does not match. */
+    public static final String STALE_MATCH = "I70";
+
+    /** At rest, a key has more or fewer entries in an index than its value needs, or an entry has crossed a link. */
+    public static final String ENTRIES = "I71";
+
     /** A node limped although it was no worse than the others, or a clear fault was not named in time. */
     public static final String MISJUDGED = "misjudged";
 

@@ -6,6 +6,7 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.simulation.check.RegisterCall;
 import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
@@ -31,6 +32,17 @@ final class ClientChannel {
 
         /** The connection broke, or the deadline passed. */
         record Lost() implements Reply {}
+
+        /** Notes it as the end of an attempt of that call. */
+        default void end(RegisterCall call, long nowNanos) {
+            if (this instanceof Answered answered) {
+                call.ended(answered.result(), nowNanos);
+            } else if (this instanceof NotSent) {
+                call.ended(Result.failed(Failure.of(Failure.Kind.NODE_STARTING)), nowNanos);
+            } else {
+                call.lost();
+            }
+        }
     }
 
     /** A call in progress. */

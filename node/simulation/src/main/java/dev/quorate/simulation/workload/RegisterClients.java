@@ -203,17 +203,10 @@ final class RegisterClients {
                         process -> request.apply(process.router()),
                         call.isWrite(),
                         reply -> {
-                            ClientAnswer answer = null;
-                            if (reply instanceof ClientChannel.Reply.Answered answered) {
-                                call.ended(answered.result(), stage.world().now());
-                                answer = answered.result().match(given -> given, failure -> null);
-                            } else if (reply instanceof ClientChannel.Reply.NotSent) {
-                                call.ended(
-                                        Result.failed(Failure.of(Failure.Kind.NODE_STARTING)),
-                                        stage.world().now());
-                            } else {
-                                call.lost();
-                            }
+                            reply.end(call, stage.world().now());
+                            ClientAnswer answer = reply instanceof ClientChannel.Reply.Answered answered
+                                    ? answered.result().match(given -> given, failure -> null)
+                                    : null;
                             stage.calls()
                                     .met("register_calls_"
                                             + call.ending().name().toLowerCase(Locale.ROOT));

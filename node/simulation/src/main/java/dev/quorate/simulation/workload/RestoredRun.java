@@ -33,6 +33,7 @@ public record RestoredRun(ClusterSpec cluster, List<Workload<?>> others, List<Mo
             "hints_delivered_total",
             "transfers_handed_over_total",
             "sim_feed_pages_complete_total",
+            "sim_index_keys_shown_total",
             "sim_query_keys_shown_total");
 
     void play(
@@ -52,6 +53,7 @@ public record RestoredRun(ClusterSpec cluster, List<Workload<?>> others, List<Mo
             clients.readAtOnce();
             List<Workload.Clients> all = new ArrayList<>();
             others.forEach(workload -> all.add(workload.start(stage)));
+            original.clients().forEach(each -> each.continuedIn(stage, snapshot.times()).ifPresent(all::add));
             SnapshotWorkload.schedule(stage, steps, clients.groups, clients.fencing);
             all.add(clients);
             return all;

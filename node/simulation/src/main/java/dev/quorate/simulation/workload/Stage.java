@@ -9,21 +9,26 @@ import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.Grouping;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimWorld;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The parts of a run that its workloads share. */
-public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls, Grouping grouping) {
+/**
+ * The parts of a run that its workloads share.
+ *
+ * @param clients of all workloads, once they have started
+ */
+public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls, Grouping grouping, List<Workload.Clients> clients) {
     private static final long LOOK_NANOS = 200_000_000L;
     private static final long PATIENCE_NANOS = 30_000_000_000L;
 
     /** Call before the first process starts. */
     public static Stage of(Fleet fleet, Grouping grouping) {
         Checks checks = new Checks(fleet);
-        return new Stage(fleet, checks, new Settling(checks), new ApiCalls(fleet), grouping);
+        return new Stage(fleet, checks, new Settling(checks), new ApiCalls(fleet), grouping, new ArrayList<>());
     }
 
     /** Runs all phases, from the start of the clusters to the last checks of the clients. */
@@ -32,7 +37,7 @@ public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls call
         if (fleet.links().linkedFirst()) {
             settling.awaitLinks();
         }
-        List<Workload.Clients> clients = starting.get();
+        clients.addAll(starting.get());
         fleet.clusters().forEach(SimCluster::beginChaos);
         world().pass(fleet.first().setup().chaosNanos());
         clients.forEach(Workload.Clients::beforeHealing);

@@ -29,9 +29,16 @@ final class TransactionCalls {
     private final SimCluster cluster;
     private final SimRandom random;
     private final String user;
+    private final Duration minTimeout;
     private long requests;
 
     TransactionCalls(Stage stage, String user) {
+        this(stage, user, Duration.ofMillis(30));
+    }
+
+    /** @param minTimeout at most 2.5 seconds, which is the longest */
+    TransactionCalls(Stage stage, String user, Duration minTimeout) {
+        this.minTimeout = minTimeout;
         this.stage = stage;
         this.cluster = stage.fleet().first();
         this.random = stage.world().random(user + " calls", 0);
@@ -91,7 +98,7 @@ final class TransactionCalls {
         }
 
         private void send(Consumer<Result<TransactionAnswer>> ended) {
-            Duration timeout = Duration.ofMillis(random.betweenByMagnitude(30, 2_500));
+            Duration timeout = Duration.ofMillis(random.betweenByMagnitude(minTimeout.toMillis(), 2_500));
             int machine = anyMachine();
             SimProcess process = cluster.process(machine);
             ArrayDeque<Consumer<Result<TransactionAnswer>>> once = new ArrayDeque<>(List.of(ended));

@@ -1,8 +1,10 @@
 package dev.quorate.simulation.workload;
 
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.simulation.check.SnapshotTimes;
 import dev.quorate.simulation.world.ClusterSpec;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One kind of clients in a plan, as data. A workload names its buckets, lists its steps so that a failing plan can be
@@ -24,6 +26,11 @@ public interface Workload<S> {
 
         /** Makes checks that write or let time pass. The workloads take turns, in the order of the plan. */
         default void probe() {}
+
+        /** Starts their successors in a cluster that is restored from a snapshot, if their histories go on there. */
+        default Optional<Clients> continuedIn(Stage restored, SnapshotTimes times) {
+            return Optional.empty();
+        }
     }
 
     List<S> steps();

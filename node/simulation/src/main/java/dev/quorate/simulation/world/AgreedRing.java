@@ -152,7 +152,8 @@ public final class AgreedRing {
 
     /** As {@link #owners(Key)}, but only as many as the key's own bucket has now. */
     public List<NodeId> ownersInBucket(Key key) {
-        return Stream.concat(latest.buckets().buckets().stream(), TransactionBuckets.of(latest).stream())
+        return Stream.of(latest.buckets().buckets(), latest.buckets().entryBuckets(), TransactionBuckets.of(latest))
+                .flatMap(List::stream)
                 .filter(bucket -> bucket.id() == key.bucketId())
                 .findFirst()
                 .map(bucket -> table().owners(slot(key)).subList(0, bucket.n()))

@@ -8,6 +8,7 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,7 @@ public final class FaultyPaths implements SimNetwork.Paths {
     private final int[][] dials;
     private final int[][] lost;
     private long messages;
+    private Predicate<SimMessage> interceptor = message -> false;
     private long latestArrival;
     private long latestHelp;
     private double lateReplication;
@@ -134,6 +136,9 @@ public final class FaultyPaths implements SimNetwork.Paths {
         double again = random.nextDouble();
         messages++;
         host.sent(message);
+        if (interceptor.test(message)) {
+            return;
+        }
         if (direction.stalled != null) {
             direction.stalled.add(message);
             return;
@@ -147,6 +152,7 @@ public final class FaultyPaths implements SimNetwork.Paths {
         long at = world.now() + delay + direction.delayNanos;
         boolean replicates = message.request() instanceof PeerRequest.Replicate
                 || message.request() instanceof PeerRequest.StoreRecords
+                || message.request() instanceof PeerRequest.StoreEntry
                 || message.request() instanceof PeerRequest.Offer
                 || message.request() instanceof PeerRequest.FindCall;
         if (1 - lossDraw < lateReplication && replicates) {
@@ -164,6 +170,11 @@ public final class FaultyPaths implements SimNetwork.Paths {
                 message.arrive();
             });
         }
+    }
+
+    /** For tests: the messages for which this gives true do not travel. The test may let them arrive itself. */
+    public void intercept(Predicate<SimMessage> taking) {
+        interceptor = taking;
     }
 
     @Override

@@ -12,8 +12,10 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Standstill;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ public final class SimProcess implements SimNetwork.Endpoint {
     private final ClusterObserver observer;
     private int supportedLevel = Feature.LATEST_LEVEL;
     private @Nullable NodeCore core;
+    private List<Capacity> capacities = List.of();
 
     public SimProcess(
             int machine,
@@ -43,9 +46,15 @@ public final class SimProcess implements SimNetwork.Endpoint {
         this.observer = observer;
     }
 
-    void run(NodeCore started, int level) {
+    void run(NodeCore started, int level, List<Capacity> ofLoops) {
+        capacities = ofLoops;
         supportedLevel = level;
         core = started;
+    }
+
+    /** The memory that its loops count for the operations under way. */
+    public long heldBytes() {
+        return capacities.stream().mapToLong(Capacity::heldBytes).sum();
     }
 
     /** Of the loop that runs now. */
