@@ -33,6 +33,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -48,9 +49,26 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
     }
 
     static OperatedCluster start(long seed, int mostLoops, int log2Slots, Tuning tuning) {
-        Setup setup = new Setup(
+        Setup setup = setup(seed, 5, 4, log2Slots, MILLI / 2, 0);
+        Deployment deployment = new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.COLLECTING)
+                .fromBootstrapFiles();
+        Fleet fleet = Fleet.of(
+                ClusterSpec.of(setup)
+                        .withDeployment(deployment)
+                        .withTuning(tuning)
+                        .withLoops(mostLoops),
+                new Subject());
+        OperatedCluster started = new OperatedCluster(fleet, fleet.first());
+        fleet.first().startAll();
+        started.pass(5);
+        return started;
+    }
+
+    /** With three replicas, and clocks that agree. */
+    static Setup setup(long seed, int nodes, int founders, int log2Slots, long latencyNanos, double coldReads) {
+        return new Setup(
                 seed,
-                5,
+ nodes,
                 3,
                 2,
                 2,
@@ -58,10 +76,8 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
                 1,
                 1,
                 Bucket.BlindWrites.OVERWRITE_SEEN,
-                MILLI / 2,
-                true,
-                MILLI,
-                0,
+                latencyNanos,
+                true, MILLI, coldReads,
                 MILLI,
                 0,
                 0,
@@ -75,19 +91,16 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
                 Mode.STRICT,
                 Bucket.Repair.ASYNC,
                 1 << 20,
-                4);
-        Deployment deployment = new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Deployment.Lifecycle.COLLECTING)
-                .fromBootstrapFiles();
-        Fleet fleet = Fleet.of(
-                ClusterSpec.of(setup)
-                        .withDeployment(deployment)
-                        .withTuning(tuning)
-                        .withLoops(mostLoops),
-                new Subject());
-        OperatedCluster started = new OperatedCluster(fleet, fleet.first());
-        fleet.first().startAll();
-        started.pass(5);
-        return started;
+                founders);
+    }
+
+    /** Runs single events, and stops right after the one that makes it true. */
+    void runUntil(BooleanSupplier holds) {
+        long limitNanos = fleet.world().now() + 60 * SECOND;
+        while (!holds.getAsBoolean() && fleet.world().now() < limitNanos) {
+            fleet.world().step();
+        }
+        assertThat(fleet.world().now()).as("the time of an awaited event").isLessThan(limitNanos);
     }
 
     void pass(int seconds) {

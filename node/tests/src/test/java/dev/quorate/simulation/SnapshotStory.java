@@ -79,35 +79,7 @@ final class SnapshotStory {
     }
 
     private static ClusterSpec spec(long seed, boolean collects) {
-        Setup setup = new Setup(
-                seed,
-                4,
-                3,
-                2,
-                2,
-                2,
-                1,
-                1,
-                Bucket.BlindWrites.OVERWRITE_SEEN,
-                MILLI / 2,
-                true,
-                MILLI,
-                0,
-                MILLI,
-                0,
-                0,
-                20 * MILLI,
-                0,
-                32,
-                0,
-                0,
-                false,
-                Mode.STRICT,
-                Mode.STRICT,
-                Bucket.Repair.ASYNC,
-                1 << 20,
-                3);
-        return ClusterSpec.of(setup)
+        return ClusterSpec.of(OperatedCluster.setup(seed, 4, 3, 2, MILLI / 2, 0))
                 .withDeployment(new Deployment(
                         List.of(),
                         Feature.LATEST_LEVEL,
@@ -123,11 +95,7 @@ final class SnapshotStory {
 
     /** Runs single events, and stops right after the one that makes it true. */
     void runUntil(BooleanSupplier holds) {
-        long limitNanos = fleet.world().now() + (60 * OperatedCluster.SECOND);
-        while (!holds.getAsBoolean()) {
-            assertThat(fleet.world().now()).as("the time of an awaited event").isLessThan(limitNanos);
-            fleet.world().step();
-        }
+        operator.runUntil(holds);
     }
 
     /** Cuts the node off from all others, or connects it again. */

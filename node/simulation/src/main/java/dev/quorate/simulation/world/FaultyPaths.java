@@ -75,6 +75,7 @@ public final class FaultyPaths implements SimNetwork.Paths {
     private final int[][] dials;
     private final int[][] lost;
     private long messages;
+    private Predicate<SimMessage> refused = message -> false;
     private Predicate<SimMessage> interceptor = message -> false;
     private long latestArrival;
     private long latestHelp;
@@ -175,6 +176,16 @@ public final class FaultyPaths implements SimNetwork.Paths {
     /** For tests: the messages for which this gives true do not travel. The test may let them arrive itself. */
     public void intercept(Predicate<SimMessage> taking) {
         interceptor = taking;
+    }
+
+    /** For tests: these messages fail at once, as if they were too large. */
+    public void refuse(Predicate<SimMessage> which) {
+        refused = which;
+    }
+
+    @Override
+    public boolean isTooLarge(SimMessage message) {
+        return refused.test(message);
     }
 
     @Override
