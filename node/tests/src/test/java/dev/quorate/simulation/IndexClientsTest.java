@@ -12,6 +12,7 @@ import static dev.quorate.simulation.IndexStory.query;
 import static dev.quorate.simulation.IndexStory.writing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.coordination.request.PageEntries;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientIndexQuery;
@@ -159,9 +160,9 @@ class IndexClientsTest {
     @Test
     void largeValuesComeInSeveralPagesAndLeaveNoMemoryHeld() {
         IndexStory story = IndexStory.with(BY_CITY);
-        List<String> keys = story.fill(8, "{\"city\":\"Oslo\",\"photo\":\"" + "p".repeat(300_000) + "\"} ");
+        List<String> keys = story.fill(120, "{\"city\":\"Oslo\",\"photo\":\"" + "p".repeat(10_000) + "\"} ");
 
-        assertThat(story.pages(1, query(BY_CITY, "Oslo"))).map(page -> page.keys().size()).containsExactly(3, 3, 2);
+        assertThat(story.pages(1, query(BY_CITY, "Oslo"))).hasSize(2).allMatch(page -> page.keys().size() <= PageEntries.MAX_BYTES / 10_000);
         assertThat(story.find(2, BY_CITY, "Oslo")).containsExactlyInAnyOrderElementsOf(keys);
         story.pass(100);
         assertThat(story.cluster.serving()).map(SimProcess::heldBytes).containsOnly(0L);

@@ -351,12 +351,15 @@ class IndexTracesTest {
         story.heal();
         for (int frozen = 1; frozen <= 5; frozen++) {
             story.cluster.inflict(new Fault(frozen, Fault.Kind.PAUSE, 0, 3_000 * MILLI, frozen, frozen, 0, 1, 0));
-            story.pass(500);
-            int asked = frozen % 5 + 1;
-            for (int number = 0; number < 4; number++) {
+            story.pass(1);
+            for (int number = 0; number < 8; number++) {
                 String city = "city" + frozen + number;
-                story.put(asked, KEY + number, in(city));
-                assertThat(story.find(asked, BY_CITY, city)).containsExactly(KEY + number);
+                int asked = story.owners(story.key(KEY + number)).get(0);
+                // The first write that is forwarded to a frozen owner has an unknown outcome in any bucket.
+                if (asked != frozen) {
+                    story.put(asked, KEY + number, in(city));
+                    assertThat(story.find(frozen % 5 + 1, BY_CITY, city)).containsExactly(KEY + number);
+                }
             }
             story.pass(4_000);
         }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * began (consensus.md P7). Confined to the event loop.
  */
 public final class Registers {
-    /** The detail of a refusal because of a key's full queue. */
+    /** The detail of a refusal that no other owner of the key would avoid, as for a full queue. */
     public static final String WAITING = "waiting";
 
     /** For one key. */

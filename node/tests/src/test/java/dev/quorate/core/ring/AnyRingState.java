@@ -1,6 +1,7 @@
 package dev.quorate.core.ring;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Random rings: founded, and changed many times. */
 final class AnyRingState {
@@ -55,7 +57,7 @@ final class AnyRingState {
     private void change(RingState ring, RingEdit edit) {
         List<NodeId> all = List.copyOf(new TreeSet<>(ring.nodes().keySet()));
         NodeId any = all.get(random.nextInt(all.size()));
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(13)) {
             case 0 -> {
                 NodeId id = new NodeId(edit.nextNodeNumber);
                 Member member = new Member(id, 0.5 + random.nextDouble(), "dc1", "r" + random.nextInt(3), "hä" + id);
@@ -70,6 +72,7 @@ final class AnyRingState {
             case 8 -> changeLifecycle(edit);
             case 9 -> changeLinks(edit);
             case 10 -> changeUsers(edit);
+            case 11 -> changeIndexes(edit);
             default -> prefer(edit);
         }
     }
@@ -113,6 +116,33 @@ final class AnyRingState {
                                                 100 * random.nextInt(3))));
     }
 
+    /** Adds an index to a linearizable bucket, which it may create, or drops one. */
+    void changeIndexes(RingEdit edit) {
+        BucketCatalog catalog = edit.level(Feature.LATEST_LEVEL).buckets;
+        Bucket bucket = catalog.buckets().stream()
+                .filter(each -> each.type() == BucketType.LINEARIZABLE)
+                .findFirst()
+                .orElse(new Bucket("b" + catalog.nextId(), catalog.nextId(), 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN, Mode.STRICT, Mode.STRICT, Bucket.Repair.ASYNC, Bytes.EMPTY)
+                        .withType(BucketType.LINEARIZABLE, 0));
+        List<Index> present = bucket.indexes().all();
+        if (random.nextInt(4) < present.size()) {
+            edit.buckets(catalog.withoutIndex(bucket, present.get(0).id()));
+            return;
+        }
+        int id = catalog.nextIndexId(0, 0);
+        Index index = new Index("i" + id, fields(random.nextInt(5)), fields(1 + random.nextInt(4)))
+                .unbuilt(id)
+                .withProgress(random.nextBoolean() ? null : new KeyHash(random.nextLong(), random.nextLong()), random.nextInt(1000));
+        BucketIndexes indexes = bucket.indexes();
+        edit.buckets(catalog.with(bucket.withIndexes(random.nextBoolean() ? indexes.with(index) : indexes.withNew(index, edit.version))));
+    }
+
+    private List<IndexField> fields(int count) {
+        return Stream.generate(() -> new IndexField("/ä~1" + random.nextInt(100), FieldType.values()[random.nextInt(FieldType.values().length)]))
+                .limit(count)
+                .toList();
+    }
+
     private Bucket typedBucket(int id) {
         BucketType type = BucketType.values()[random.nextInt(BucketType.values().length)];
         return new Bucket(
@@ -121,7 +151,7 @@ final class AnyRingState {
                         1,
                         1,
                         1,
-                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Bucket.BlindWrites.OVERWRITE_SEEN ,
                         Mode.STRICT,
                         Mode.STRICT,
                         Bucket.Repair.ASYNC,

@@ -22,6 +22,7 @@ class RingFuzzTest {
                 any.changeLinks(edit);
                 any.changeLifecycle(edit);
                 any.changeUsers(edit);
+                any.changeIndexes(edit);
             }
             rings.add(edit.build());
         }

@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.index;
 
+import dev.quorate.core.consensus.Registers;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
@@ -206,6 +207,8 @@ final class EntryWriter {
         private Failure notStored(Failure ofOwner) {
             boolean full = ofOwner.kind() == Failure.Kind.STORAGE_FULL;
             return Failure.of(full ? Failure.Kind.STORAGE_FULL : Failure.Kind.OVERLOADED)
+                    // Another owner of the key would wait for the same nodes, until the outcome is unknown.
+                    .with(Registers.WAITING, "index")
                     .with(
                             "node",
                             ofOwner.details().getOrDefault("node", node.self().toString()))
