@@ -250,6 +250,24 @@ class IndexBuildTest {
         assertCompleteAgain(story, keys);
     }
 
+    @Test
+    @Tag("full")
+    void aRecoveryOfTheVotersAndAnAcceptedLossRebuildTheIndex() {
+        IndexStory story = new IndexStory.Site().founders(3).with(BY_CITY);
+        List<String> keys = story.fill(20, in("Oslo"));
+        int first = story.index("by-city").id();
+        story.operator.change((topology, done) -> topology.prepareLoss(bucket -> true, IndexStory.TIMEOUT, done));
+        assertThat(story.index("by-city").id()).isNotEqualTo(first);
+        assertCompleteAgain(story, keys);
+
+        List<NodeId> lost = List.of(new NodeId(2), new NodeId(3));
+        lost.forEach(node -> story.cluster.kill(node.number()));
+        story.pass(20_000);
+        story.operator.change((topology, done) -> topology.recover(lost, topology.recoveryConfirmation(lost), IndexStory.TIMEOUT, done));
+
+        assertNotReady(story);
+    }
+
     private static void assertCompleteAgain(IndexStory story, List<String> keys) {
         story.awaitReady(BY_CITY);
         story.pass(10_000);

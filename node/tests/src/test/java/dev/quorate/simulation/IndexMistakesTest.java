@@ -60,7 +60,6 @@ class IndexMistakesTest {
     @WithMistakes
     void aTraceCatchesTheMistake(Mistake mistake) {
         assertThatThrownBy(() -> Planted.during(mistake.name(), mistake.trace::run))
-                .satisfies(caught -> System.out.println("CAUGHT " + mistake + " " + String.valueOf(caught.getMessage()).replaceAll("\\s+", " ")))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageMatching("(?is).*expect(ed|ing).*");
     }

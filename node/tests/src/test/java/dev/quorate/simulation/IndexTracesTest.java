@@ -348,14 +348,14 @@ class IndexTracesTest {
     @Test
     void writesAndQueriesGoOnWhileAnyOneNodeIsFrozen() {
         beginInOslo(new IndexStory.Site().founders(5));
-        story.heal();
+        // A write that is forwarded to a frozen owner has an unknown outcome in any bucket.
+        story.refuse(message -> message.request() instanceof PeerRequest.ForwardWrite);
         for (int frozen = 1; frozen <= 5; frozen++) {
             story.cluster.inflict(new Fault(frozen, Fault.Kind.PAUSE, 0, 3_000 * MILLI, frozen, frozen, 0, 1, 0));
             story.pass(1);
             for (int number = 0; number < 8; number++) {
                 String city = "city" + frozen + number;
                 int asked = story.owners(story.key(KEY + number)).get(0);
-                // The first write that is forwarded to a frozen owner has an unknown outcome in any bucket.
                 if (asked != frozen) {
                     story.put(asked, KEY + number, in(city));
                     assertThat(story.find(frozen % 5 + 1, BY_CITY, city)).containsExactly(KEY + number);

@@ -156,7 +156,7 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
 
     static <A> A answer(Result<A> result) {
         return result.match(answer -> answer, failure -> {
-            throw new AssertionError(failure);
+            throw new AssertionError("expected an answer, but got " + failure);
         });
     }
 

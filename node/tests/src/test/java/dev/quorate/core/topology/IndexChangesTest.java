@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
@@ -25,10 +27,7 @@ class IndexChangesTest {
     private static final Index BY_CITY = index("by-city", "/city");
 
     private final BucketChanges buckets = new BucketChanges(PlanWorld.BUCKETS, () -> 1000);
-    private RingState ring = Changes.upgraded(PlanWorld.ofFiles(4, 1, 2), PlanWorld.BUCKETS)
-            .edit()
-            .level(Feature.INDEXES.level())
-            .build();
+    private RingState ring = Changes.upgraded(PlanWorld.ofFiles(4, 1, 2), PlanWorld.BUCKETS);
 
     private static Index index(String name, String path) {
         return new Index(name, List.of(new IndexField(path, FieldType.TEXT)), List.of());
@@ -115,6 +114,15 @@ class IndexChangesTest {
     }
 
     @Test
+    void aDiskThatIsGivenUpRebuildsOnlyIfItsLossIsAccepted() {
+        createUsers(BY_CITY);
+        NodeId member = new NodeId(4);
+
+        assertThat(Admissions.vacate(ring, member, false).buckets()).isEqualTo(ring.buckets());
+        assertThat(Admissions.vacate(ring, member, true).buckets().isDropped(byCity().id())).isTrue();
+    }
+
+    @Test
     void anUpdateOfTheBucketKeepsItsIndexes() {
         createUsers(BY_CITY);
         BucketIndexes before = indexes();
@@ -138,7 +146,7 @@ class IndexChangesTest {
 
     @Test
     void aClusterOfTheFormerLevelGetsNoIndex() {
-        ring = Changes.upgraded(PlanWorld.ofFiles(4, 1, 2), PlanWorld.BUCKETS).amend().level(Feature.INDEXES.level() - 1).build();
+        ring = PlanWorld.ofFiles(4, 1, 2).edit().buckets(BucketCatalog.NONE.or(PlanWorld.BUCKETS)).build();
         createUsers();
 
         assertThat(refusal(IndexChanges.create("users", BY_CITY))).contains("need level 12", "has 11");
