@@ -4,7 +4,6 @@ import static dev.quorate.simulation.IndexStory.BUCKET;
 import static dev.quorate.simulation.IndexStory.BY_AGE;
 import static dev.quorate.simulation.IndexStory.BY_CITY;
 import static dev.quorate.simulation.IndexStory.KEY;
-import static dev.quorate.simulation.IndexStory.MILLI;
 import static dev.quorate.simulation.IndexStory.answer;
 import static dev.quorate.simulation.IndexStory.failure;
 import static dev.quorate.simulation.IndexStory.in;
@@ -13,9 +12,6 @@ import static dev.quorate.simulation.IndexStory.writing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.ClientIndexQuery.FieldRange;
-import dev.quorate.core.operation.ClientIndexQuery.IndexAnswer;
-import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.BuildProgress;
 import dev.quorate.core.peer.PeerRequest;
@@ -67,7 +63,9 @@ class IndexBuildTest {
         story.awaitReady(BY_CITY);
         story.awaitReady(BY_AGE);
 
-        assertThat(story.count("consensus_accepts_total")).as("no key is written again").isEqualTo(accepts);
+        assertThat(story.count("consensus_accepts_total"))
+                .as("no key is written again")
+                .isEqualTo(accepts);
         assertThat(story.find(2, BY_CITY, "Oslo")).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(story.find(3, BY_AGE)).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(story.index("by-city").skippedKeys()).isEqualTo(1);
@@ -94,7 +92,8 @@ class IndexBuildTest {
     void aBuildWaitsAtAnOversizedValueAndNotesItsProgress() {
         IndexStory story = IndexStory.with();
         List<String> keys = story.fill(20, in("Oslo"));
-        String last = Collections.max(keys, Comparator.comparing(key -> story.cluster.ring().hash(story.key(key))));
+        String last = Collections.max(
+                keys, Comparator.comparing(key -> story.cluster.ring().hash(story.key(key))));
         story.put(1, last, "{\"city\":" + IntStream.range(0, 257).boxed().toList() + "}");
         story.create(BY_CITY);
         story.pass(3_000);
@@ -135,7 +134,8 @@ class IndexBuildTest {
         int first = owners.get(0);
         story.put(first, KEY, in("Oslo"));
         story.refuse(message -> message.request() instanceof PeerRequest.Vote);
-        assertThat(failure(story.write(first, KEY, in("Bergen"))).kind().nothingWritten()).isFalse();
+        assertThat(failure(story.write(first, KEY, in("Bergen"))).kind().nothingWritten())
+                .isFalse();
         story.pass(3_000);
         story.heal();
 
@@ -154,7 +154,8 @@ class IndexBuildTest {
         story.put(first, KEY, in("Oslo"));
         story.pass(100);
         int older = story.index("by-age").id();
-        story.park(message -> message.request() instanceof PeerRequest.Keyed keyed && keyed.key().bucketId() == older);
+        story.park(message -> message.request() instanceof PeerRequest.Keyed keyed
+                && keyed.key().bucketId() == older);
         var write = story.beginWrite(first, writing(KEY, in("Bergen"), null));
         story.awaitParked();
 
@@ -194,7 +195,8 @@ class IndexBuildTest {
         assertThat(story.find(1, BY_CITY, "Bergen")).isEqualTo(moved);
         assertThat(story.find(1, BY_CITY, "Oslo")).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(story.find(1, BY_AGE))
-                .containsExactlyInAnyOrderElementsOf(Stream.concat(keys.stream(), moved.stream()).toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(keys.stream(), moved.stream()).toList());
     }
 
     @Test
@@ -222,7 +224,10 @@ class IndexBuildTest {
         List<String> keys = story.fill(20, in("Oslo"));
         List<NodeId> voters = story.cluster.ring().latest().voters();
         List<Integer> lost = List.of(5, 6);
-        assertThat(voters.stream().filter(voter -> !lost.contains(voter.number())).count()).isGreaterThan(voters.size() / 2);
+        assertThat(voters.stream()
+                        .filter(voter -> !lost.contains(voter.number()))
+                        .count())
+                .isGreaterThan(voters.size() / 2);
         lost.forEach(story.cluster::kill);
 
         story.operator.commit(new StagedChange.Replace(null, true), 5, 6);
@@ -263,7 +268,8 @@ class IndexBuildTest {
         List<NodeId> lost = List.of(new NodeId(2), new NodeId(3));
         lost.forEach(node -> story.cluster.kill(node.number()));
         story.pass(20_000);
-        story.operator.change((topology, done) -> topology.recover(lost, topology.recoveryConfirmation(lost), IndexStory.TIMEOUT, done));
+        story.operator.change((topology, done) ->
+                topology.recover(lost, topology.recoveryConfirmation(lost), IndexStory.TIMEOUT, done));
 
         assertNotReady(story);
     }
@@ -271,7 +277,8 @@ class IndexBuildTest {
     private static void assertCompleteAgain(IndexStory story, List<String> keys) {
         story.awaitReady(BY_CITY);
         story.pass(10_000);
-        List<String> survivors = keys.stream().filter(key -> story.get(1, key) != null).toList();
+        List<String> survivors =
+                keys.stream().filter(key -> story.get(1, key) != null).toList();
         assertThat(story.find(1, BY_CITY, "Oslo")).isNotEmpty().containsExactlyInAnyOrderElementsOf(survivors);
     }
 
@@ -288,10 +295,12 @@ class IndexBuildTest {
         assertThat(failure(story.page(1, query(BY_CITY, "Oslo"))).kind()).isEqualTo(Failure.Kind.INDEX_NOT_FOUND);
         assertThat(story.entries()).hasSize(3 * 5);
 
-        story.operator.change((topology, done) -> topology.dropBucket(BUCKET, story.key(KEY).bucketId(), IndexStory.TIMEOUT, done));
+        story.operator.change(
+                (topology, done) -> topology.dropBucket(BUCKET, story.key(KEY).bucketId(), IndexStory.TIMEOUT, done));
         story.pass(10_000);
         assertThat(story.cluster.records()).isEmpty();
-        assertThat(story.cluster.serving()).allMatch(node -> node.storage().content(Table.ORDER).isEmpty());
+        assertThat(story.cluster.serving())
+                .allMatch(node -> node.storage().content(Table.ORDER).isEmpty());
     }
 
     @Test
@@ -306,7 +315,8 @@ class IndexBuildTest {
 
         story.operator.change((topology, done) -> topology.stageReplicas(5, IndexStory.TIMEOUT, done));
         story.operator.commit(new StagedChange.Join(), 6);
-        story.runUntil(() -> story.cluster.ring().table().width() == 5 && !story.cluster.ring().latest().growth().isUnderWay());
+        story.runUntil(() -> story.cluster.ring().table().width() == 5
+                && !story.cluster.ring().latest().growth().isUnderWay());
         story.pass(15_000);
         long compared = story.count("anti_entropy_leaf_comparisons_total");
         story.pass(3_000);

@@ -4,7 +4,6 @@ import static dev.quorate.simulation.IndexStory.BUCKET;
 import static dev.quorate.simulation.IndexStory.BY_AGE;
 import static dev.quorate.simulation.IndexStory.BY_CITY;
 import static dev.quorate.simulation.IndexStory.KEY;
-import static dev.quorate.simulation.IndexStory.MILLI;
 import static dev.quorate.simulation.IndexStory.answer;
 import static dev.quorate.simulation.IndexStory.failure;
 import static dev.quorate.simulation.IndexStory.in;
@@ -17,7 +16,6 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientIndexQuery.FieldRange;
-import dev.quorate.core.operation.ClientIndexQuery.IndexAnswer;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Consistency;
@@ -67,9 +65,11 @@ class IndexClientsTest {
                         .with("index", "by-name")
                         .with("indexes", List.of("by-city", "by-age"))
                         .toString());
-        assertThat(failure(story.page(1, ranged(Bucket.DEFAULT_NAME, FieldRange.ALL, 0))).kind())
+        assertThat(failure(story.page(1, ranged(Bucket.DEFAULT_NAME, FieldRange.ALL, 0)))
+                        .kind())
                 .isEqualTo(Failure.Kind.WRONG_BUCKET_TYPE);
-        assertThat(failure(story.page(1, ranged("index-" + story.index("by-age").id(), FieldRange.ALL, 0))).kind())
+        assertThat(failure(story.page(1, ranged("index-" + story.index("by-age").id(), FieldRange.ALL, 0)))
+                        .kind())
                 .isEqualTo(Failure.Kind.BUCKET_NOT_FOUND);
         assertInvalid(story.page(1, query(BY_CITY)), "equal", "got 0");
         assertInvalid(story.page(1, query(BY_CITY, "Oslo", "Norway")), "equal", "got 2");
@@ -92,9 +92,12 @@ class IndexClientsTest {
         assertInvalid(story.page(1, IndexStory.continued(singly, Bytes.utf8("x"))), "page_token", "damaged");
 
         int id = story.index("by-age").id();
-        story.operator.change((topology, done) -> topology.rebuildIndex(BUCKET, "by-age", id, IndexStory.TIMEOUT, done));
+        story.operator.change(
+                (topology, done) -> topology.rebuildIndex(BUCKET, "by-age", id, IndexStory.TIMEOUT, done));
         story.awaitReady(BY_AGE);
-        assertThat(answer(story.page(2, IndexStory.continued(query(BY_AGE), token))).keys()).hasSize(2);
+        assertThat(answer(story.page(2, IndexStory.continued(query(BY_AGE), token)))
+                        .keys())
+                .hasSize(2);
     }
 
     @Test
@@ -112,7 +115,10 @@ class IndexClientsTest {
         assertThat(story.get(1, "other")).isNull();
         assertThat(story.entries()).isEmpty();
 
-        story.put(1, KEY, named(IntStream.range(0, 300).mapToObj(city -> city % 256).toList(), "n".repeat(1899)));
+        story.put(
+                1,
+                KEY,
+                named(IntStream.range(0, 300).mapToObj(city -> city % 256).toList(), "n".repeat(1899)));
         assertThat(story.find(3, BY_NAME, "255")).containsExactly(KEY);
     }
 
@@ -162,7 +168,9 @@ class IndexClientsTest {
         IndexStory story = IndexStory.with(BY_CITY);
         List<String> keys = story.fill(120, "{\"city\":\"Oslo\",\"photo\":\"" + "p".repeat(10_000) + "\"} ");
 
-        assertThat(story.pages(1, query(BY_CITY, "Oslo"))).hasSize(2).allMatch(page -> page.keys().size() <= PageEntries.MAX_BYTES / 10_000);
+        assertThat(story.pages(1, query(BY_CITY, "Oslo")))
+                .hasSize(2)
+                .allMatch(page -> page.keys().size() <= PageEntries.MAX_BYTES / 10_000);
         assertThat(story.find(2, BY_CITY, "Oslo")).containsExactlyInAnyOrderElementsOf(keys);
         story.pass(100);
         assertThat(story.cluster.serving()).map(SimProcess::heldBytes).containsOnly(0L);
@@ -183,7 +191,8 @@ class IndexClientsTest {
                 Consistency.DEFAULT,
                 OptionalInt.empty());
 
-        assertThat(answer(story.operator.call(router -> router.scan(scan, IndexStory.TIMEOUT))).keys())
+        assertThat(answer(story.operator.call(router -> router.scan(scan, IndexStory.TIMEOUT)))
+                        .keys())
                 .map(key -> key.key().utf8())
                 .containsExactly(KEY);
     }

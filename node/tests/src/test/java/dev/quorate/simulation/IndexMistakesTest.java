@@ -13,13 +13,17 @@ class IndexMistakesTest {
         IX1_THE_CLOCK_GIVES_THE_VERSION(() -> writes().aCoordinatorWithASlowerClockRevivesAnEntry()),
         IX1_THE_LAST_ARRIVAL_WINS(() -> writes().aLateDeleteHidesNoLaterEntry()),
         P11_TERMS_IGNORE_THE_FLOOR(() -> writes().theBallotsOfEntriesGrowAcrossTheCollectionOfTheirKey()),
-        IX2_THE_ACCEPT_PRECEDES_THE_ENTRIES(() -> writes().aWriteWhoseEntryReachesNoMajorityIsNotAppliedAndNeverAppears()),
+        IX2_THE_ACCEPT_PRECEDES_THE_ENTRIES(
+                () -> writes().aWriteWhoseEntryReachesNoMajorityIsNotAppliedAndNeverAppears()),
         IX2_ONE_OWNER_IS_ENOUGH(() -> writes().aWriteWhoseEntryReachesNoMajorityIsNotAppliedAndNeverAppears()),
         IX2_THE_OWN_RECORD_COUNTS_AS_THE_LATEST(() -> writes().aCoordinatorThatHasMissedAChangeStoresTheEntryAgain()),
         IX2_A_RETRY_KEEPS_EARLIER_ENTRIES(() -> writes().aWriteStoresAgainWhatAQueryHasDeletedBeforeItsAccept()),
-        IX2_A_FAILED_STORE_WITHDRAWS_EARLIER_PROPOSALS(() -> writes().afterALostAcceptTheSameFailureHasAnUnknownOutcome()),
-        IX2_THE_OTHERS_ARE_ASKED_BEFORE_THE_OWN_MERGE(() -> writes().anOwnerThatLosesItsDiskAfterItsAnswerRecoversTheEntry()),
-        IX3_ENTRIES_ARE_DELETED_BEFORE_THE_ACCEPT(() -> writes().aWriteStoresAgainWhatAQueryHasDeletedBeforeItsAccept()),
+        IX2_A_FAILED_STORE_WITHDRAWS_EARLIER_PROPOSALS(
+                () -> writes().afterALostAcceptTheSameFailureHasAnUnknownOutcome()),
+        IX2_THE_OTHERS_ARE_ASKED_BEFORE_THE_OWN_MERGE(
+                () -> writes().anOwnerThatLosesItsDiskAfterItsAnswerRecoversTheEntry()),
+        IX3_ENTRIES_ARE_DELETED_BEFORE_THE_ACCEPT(
+                () -> writes().aWriteStoresAgainWhatAQueryHasDeletedBeforeItsAccept()),
         IX3_NOTHING_IS_DELETED(() -> new IndexClientsTest().aKeyMovesWithItsField()),
         IX4_A_QUERY_TRUSTS_THE_ENTRY(() -> writes().aQueryRemovesTheEntryWhoseDeleteACrashHasLost()),
         IX4_A_QUERY_ASKS_ONE_OWNER(() -> writes().anEntryThatOneOwnerLacksIsFound()),
@@ -28,8 +32,10 @@ class IndexMistakesTest {
         IX5_NOTHING_IS_REPAIRED(() -> writes().aQueryRemovesTheEntryWhoseDeleteACrashHasLost()),
         IX6_AN_INTENT_HAS_NO_ENTRIES(() -> writes().theCommitOfATransactionNeedsNoFurtherEntry()),
         IX6_AN_INTENT_REPLACES_THE_ENTRIES(() -> writes().theAbortOfATransactionNeedsNoFurtherEntry()),
-        IX7_AN_EXPIRED_VALUE_IS_JUST_COLLECTED(() -> new IndexClientsTest().collectionRemovesAnExpiredValueWithItsEntries()),
-        IX8_A_VOTER_TAKES_AN_OLDER_PROPOSER(() -> builds().anAcceptThatWasComputedBeforeTheIndexIsRefusedAfterItsBuild()),
+        IX7_AN_EXPIRED_VALUE_IS_JUST_COLLECTED(
+                () -> new IndexClientsTest().collectionRemovesAnExpiredValueWithItsEntries()),
+        IX8_A_VOTER_TAKES_AN_OLDER_PROPOSER(
+                () -> builds().anAcceptThatWasComputedBeforeTheIndexIsRefusedAfterItsBuild()),
         IX9_AN_OWNER_ANSWERS_BEFORE_IT_KNOWS_THE_INDEX(() -> builds().aBuildWaitsForAnOwnerThatDoesNotKnowTheIndex()),
         IX9_A_BUILD_ASKS_A_MAJORITY(() -> builds().aBuildWaitsForAnOwnerThatIsDownAndNamesIt()),
         IX9_A_BUILD_TRUSTS_THE_HIGHEST_STATE(() -> builds().aBuildSettlesAProposalThatOnlyOneOwnerHas()),

@@ -78,7 +78,8 @@ class IndexQueryLawTest {
         FieldType type = index.fields().get(place).type();
         List<String> all = type == FieldType.TEXT ? TEXTS : type == FieldType.NUMBER ? NUMBERS : BINARIES;
         String text = random.pick(place < index.partition().size() ? all.subList(3, 6) : all);
-        return Bytes.owning(text.getBytes(type == FieldType.BYTES ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8));
+        return Bytes.owning(
+                text.getBytes(type == FieldType.BYTES ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8));
     }
 
     private Document document(String key) {
@@ -91,7 +92,9 @@ class IndexQueryLawTest {
             for (int left = isArray ? random.nextInt(4) : 1; left > 0; left--) {
                 operands.add(operand(place));
             }
-            List<String> json = operands.stream().map(operand -> json(field.type(), operand)).toList();
+            List<String> json = operands.stream()
+                    .map(operand -> json(field.type(), operand))
+                    .toList();
             members.add('"' + field.path().substring(1) + "\":" + (isArray ? json.toString() : json.get(0)));
             fields.add(operands);
         }
@@ -110,7 +113,8 @@ class IndexQueryLawTest {
     /** Its equal fields are mostly those of that document. */
     private ClientIndexQuery query(Document like) {
         List<Bytes> equal = new ArrayList<>();
-        while (equal.size() < index.partition().size() || equal.size() < index.fields().size() && random.chance(0.3)) {
+        while (equal.size() < index.partition().size()
+                || equal.size() < index.fields().size() && random.chance(0.3)) {
             List<Bytes> own = like.fields.get(equal.size());
             equal.add(own.isEmpty() || random.chance(0.1) ? operand(equal.size()) : own.get(0));
         }
@@ -152,7 +156,10 @@ class IndexQueryLawTest {
 
     private int compareSortFields(Document one, Document other) {
         return IntStream.range(index.partition().size(), index.fields().size())
-                .map(place -> compare(place, one.fields.get(place).get(0), other.fields.get(place).get(0)))
+                .map(place -> compare(
+                        place,
+                        one.fields.get(place).get(0),
+                        other.fields.get(place).get(0)))
                 .filter(order -> order != 0)
                 .findFirst()
                 .orElse(0);
@@ -160,8 +167,10 @@ class IndexQueryLawTest {
 
     private boolean matches(Document document, ClientIndexQuery query) {
         int next = query.equal().size();
-        boolean isEqual = IntStream.range(0, next).allMatch(place -> document.fields.get(place).stream()
-                .anyMatch(element -> compare(place, element, query.equal().get(place)) == 0));
+        boolean isEqual = IntStream.range(0, next)
+                .allMatch(place -> document.fields.get(place).stream()
+                        .anyMatch(
+                                element -> compare(place, element, query.equal().get(place)) == 0));
         if (!isEqual || next == index.fields().size()) {
             return isEqual;
         }
@@ -176,18 +185,25 @@ class IndexQueryLawTest {
     private int check(IndexStory story, SortedMap<String, Document> documents, ClientIndexQuery query) {
         List<IndexAnswer> pages = story.pages(1 + random.nextInt(4), query);
         List<ScannedKey> keys = keysOf(pages);
-        List<Document> shown = keys.stream().map(key -> documents.get(key.key().utf8())).toList();
+        List<Document> shown =
+                keys.stream().map(key -> documents.get(key.key().utf8())).toList();
 
         Comparator<Document> order = this::compareSortFields;
         assertThat(shown)
                 .as("%s of %s", query, index)
-                .containsExactlyInAnyOrderElementsOf(
-                        documents.values().stream().filter(each -> matches(each, query)).toList())
+                .containsExactlyInAnyOrderElementsOf(documents.values().stream()
+                        .filter(each -> matches(each, query))
+                        .toList())
                 .isSortedAccordingTo(query.reverse() ? order.reversed() : order);
         assertThat(pages).allMatch(page -> query.limit() == 0 || page.keys().size() <= query.limit());
         for (ScannedKey key : keys) {
-            assertThat(key.siblings().stream().map(value -> value.value().utf8()).toList())
-                    .isEqualTo(query.keysOnly() ? List.of() : List.of(documents.get(key.key().utf8()).json));
+            assertThat(key.siblings().stream()
+                            .map(value -> value.value().utf8())
+                            .toList())
+                    .isEqualTo(
+                            query.keysOnly()
+                                    ? List.of()
+                                    : List.of(documents.get(key.key().utf8()).json));
         }
 
         List<IndexAnswer> counts = story.pages(1, varied(query, true, null));
@@ -196,8 +212,11 @@ class IndexQueryLawTest {
         if (!keys.isEmpty()) {
             int passed = random.nextInt(keys.size());
             var after = new ClientIndexQuery.IndexPosition(keys.get(passed).key(), Bytes.utf8(shown.get(passed).json));
-            assertThat(keysOf(story.pages(2, varied(query, false, after))).stream().map(ScannedKey::key).toList())
-                    .isEqualTo(keys.stream().skip(passed + 1L).map(ScannedKey::key).toList());
+            assertThat(keysOf(story.pages(2, varied(query, false, after))).stream()
+                            .map(ScannedKey::key)
+                            .toList())
+                    .isEqualTo(
+                            keys.stream().skip(passed + 1L).map(ScannedKey::key).toList());
         }
         return keys.size();
     }
@@ -206,7 +225,8 @@ class IndexQueryLawTest {
         return pages.stream().flatMap(page -> page.keys().stream()).toList();
     }
 
-    private static ClientIndexQuery varied(ClientIndexQuery query, boolean counts, ClientIndexQuery.IndexPosition after) {
+    private static ClientIndexQuery varied(
+            ClientIndexQuery query, boolean counts, ClientIndexQuery.IndexPosition after) {
         return new ClientIndexQuery(
                 query.bucket(),
                 query.index(),

@@ -48,7 +48,9 @@ class IndexSimulationTest {
         Sweep sweep = new Sweep();
         for (long seed : simulatedSeeds(SEEDS)) {
             RunReport report = Simulation.run(IndexPlans.plan(seed), new Subject());
-            assertThat(report.violations()).as(new SimCommand.OfIndexes().replay(report.plan())).isEmpty();
+            assertThat(report.violations())
+                    .as(new SimCommand.OfIndexes().replay(report.plan()))
+                    .isEmpty();
             sweep.add(report);
         }
         if (runsAllSeeds()) {
@@ -71,7 +73,11 @@ class IndexSimulationTest {
     @WithMistakes
     void generatedSeedsCatchAPlantedMistake(Mistake mistake) {
         long found = CatchingSeeds.of(IndexSimulationTest.class)
-                .find(mistake.name(), 25, seed -> Mistaken.run(mistake.plan(seed), mistake).invariants().contains(mistake.invariant));
+                .find(
+                        mistake.name(),
+                        seed -> Mistaken.run(mistake.plan(seed), mistake)
+                                .invariants()
+                                .contains(mistake.invariant));
 
         assertThat(Simulation.run(mistake.plan(found), new Subject()).violations())
                 .as("seed %d without the mistake", found)

@@ -124,7 +124,8 @@ final class IndexStory {
         this.operator = new OperatedCluster(fleet, cluster);
         cluster.network()
                 .refuse(message -> message.isRequest()
-                        && (refused.test(message) || !repairs && message.request() instanceof PeerRequest.CompareRoots));
+                        && (refused.test(message)
+                                || !repairs && message.request() instanceof PeerRequest.CompareRoots));
     }
 
     /** Three nodes that own all keys and entries. */
@@ -247,7 +248,8 @@ final class IndexStory {
 
     void awaitReady(Index index) {
         runUntil(() -> index(index.name()).isReady()
-                && cluster.serving().stream().allMatch(node -> node.ring().equals(cluster.ring().latest())));
+                && cluster.serving().stream()
+                        .allMatch(node -> node.ring().equals(cluster.ring().latest())));
         pass(10);
     }
 
@@ -272,7 +274,10 @@ final class IndexStory {
 
     /** The records of entries on all nodes, live or deleted. */
     List<VersionedObject> entries() {
-        return cluster.records().map(StoredRecord::object).filter(IndexEntry::isEntry).toList();
+        return cluster.records()
+                .map(StoredRecord::object)
+                .filter(IndexEntry::isEntry)
+                .toList();
     }
 
     /** On all nodes together. */
@@ -298,7 +303,8 @@ final class IndexStory {
 
     /** @param json null deletes */
     static ClientWrite writing(String key, @Nullable String json, @Nullable Duration life) {
-        return ClientTransaction.write(BUCKET, Bytes.utf8(key), json == null ? null : Bytes.utf8(json), null, life, null);
+        return ClientTransaction.write(
+                BUCKET, Bytes.utf8(key), json == null ? null : Bytes.utf8(json), null, life, null);
     }
 
     CompletableFuture<Result<ClientAnswer>> beginWrite(int node, ClientWrite write) {
@@ -316,7 +322,8 @@ final class IndexStory {
 
     /** Gives the keys k0, k1 and so on that value. */
     List<String> fill(int count, String json) {
-        List<String> keys = IntStream.range(0, count).mapToObj(number -> KEY + number).toList();
+        List<String> keys =
+                IntStream.range(0, count).mapToObj(number -> KEY + number).toList();
         keys.stream()
                 .map(key -> beginWrite(1, writing(key, json, null)))
                 .toList()
@@ -326,7 +333,8 @@ final class IndexStory {
     }
 
     /** Puts the value of {@link #KEY}, and checks that another key meets the condition. */
-    Result<ClientTransaction.TransactionAnswer> transact(int node, String json, ClientTransaction.KeyCondition ofOther) {
+    Result<ClientTransaction.TransactionAnswer> transact(
+            int node, String json, ClientTransaction.KeyCondition ofOther) {
         List<ClientTransaction.KeyAction> actions = List.of(
                 new ClientTransaction.KeyAction(
                         BUCKET, Bytes.utf8(KEY), ClientTransaction.KeyCondition.NONE, writing(KEY, json, null)),
@@ -340,7 +348,8 @@ final class IndexStory {
     String get(int node, String key) {
         OptionalInt none = OptionalInt.empty();
         ClientGet get = new ClientGet(BUCKET, Bytes.utf8(key), Consistency.DEFAULT, none, none, null);
-        List<Sibling> values = answer(await(begin(node, process -> process.router().get(get, TIMEOUT))))
+        List<Sibling> values = answer(
+                        await(begin(node, process -> process.router().get(get, TIMEOUT))))
                 .siblings();
         return values.isEmpty() ? null : values.get(0).value().utf8();
     }
@@ -393,9 +402,11 @@ final class IndexStory {
         Predicate<SimMessage> before = refused;
         for (int node = 1; node <= 3; node++) {
             int silent = node % 3 + 1;
-            refuse(before.or(message ->
-                    message.request() instanceof PeerRequest.QueryPage && message.to().number() == silent));
-            assertThat(find(node, BY_CITY, city)).as("%s at n%d without n%d", city, node, silent).containsExactly(KEY);
+            refuse(before.or(message -> message.request() instanceof PeerRequest.QueryPage
+                    && message.to().number() == silent));
+            assertThat(find(node, BY_CITY, city))
+                    .as("%s at n%d without n%d", city, node, silent)
+                    .containsExactly(KEY);
         }
         refuse(before);
     }

@@ -1,28 +1,23 @@
 package dev.quorate.simulation;
 
-import static dev.quorate.simulation.IndexStory.BUCKET;
-import static dev.quorate.simulation.IndexStory.BY_AGE;
 import static dev.quorate.simulation.IndexStory.BY_CITY;
 import static dev.quorate.simulation.IndexStory.KEY;
 import static dev.quorate.simulation.IndexStory.MILLI;
 import static dev.quorate.simulation.IndexStory.answer;
 import static dev.quorate.simulation.IndexStory.failure;
 import static dev.quorate.simulation.IndexStory.in;
-import static dev.quorate.simulation.IndexStory.query;
 import static dev.quorate.simulation.IndexStory.writing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
-import dev.quorate.core.operation.ClientIndexQuery.FieldRange;
-import dev.quorate.core.operation.ClientIndexQuery.IndexAnswer;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.snapshot.SnapshotVerdict.SnapshotFinding;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.snapshot.SnapshotVerdict.SnapshotFinding;
 import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.simulation.plan.Plan;
@@ -136,12 +131,15 @@ class IndexTracesTest {
         site.coldReads = 1;
         site.latencyNanos = MILLI / 100;
         beginInOslo(site);
-        Bytes entry = story.cluster.ring().hash(story.entryOf(KEY, in("Bergen"))).toBytes();
+        Bytes entry =
+                story.cluster.ring().hash(story.entryOf(KEY, in("Bergen"))).toBytes();
         story.refuse(message -> IndexStory.storesEntry(message) && message.to().number() == c);
         story.park(IndexStory::storesEntry);
         var write = beginMoveToBergen();
         story.awaitParked();
-        assertThat(story.cluster.record(a, entry)).as("the first owner's copy when it asks the others").isNotNull();
+        assertThat(story.cluster.record(a, entry))
+                .as("the first owner's copy when it asks the others")
+                .isNotNull();
         story.park(message -> IndexStory.storesEntry(message) && !message.isRequest());
         story.awaitParked();
 
@@ -150,7 +148,8 @@ class IndexTracesTest {
         story.park(message -> false);
         answer(story.await(write));
         story.cluster.revive(b);
-        story.refuse(message -> message.request() instanceof PeerRequest.CompareRoots && message.from().number() != b);
+        story.refuse(message -> message.request() instanceof PeerRequest.CompareRoots
+                && message.from().number() != b);
         story.repairs = true;
         story.pass(10_000);
 
@@ -225,7 +224,8 @@ class IndexTracesTest {
 
     /** The entry of Bergen is stored, and only its coordinator has accepted the value. */
     private CompletableFuture<Result<ClientAnswer>> stopBeforeBergenIsChosen(Predicate<SimMessage> alsoParked) {
-        story.park(alsoParked.or(message -> IndexStory.isAccept(message) && message.from().number() == a));
+        story.park(alsoParked.or(
+                message -> IndexStory.isAccept(message) && message.from().number() == a));
         var write = beginMoveToBergen();
         story.awaitParked();
         story.pass(20);
@@ -306,7 +306,8 @@ class IndexTracesTest {
         beginInOslo();
         refuseEntriesOnceLocked();
 
-        assertThat(failure(story.transact(a, in("Bergen"), KeyCondition.PRESENT)).kind())
+        assertThat(failure(story.transact(a, in("Bergen"), KeyCondition.PRESENT))
+                        .kind())
                 .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
 
         story.pass(200);
@@ -376,8 +377,9 @@ class IndexTracesTest {
         story.pass(200);
         parts.add(part(a));
         for (int node = 1; node <= 3; node++) {
-            boolean held = story.await(story.begin(node, process -> process.core().releaseTransactions("s")));
-assertThat(held).isTrue();
+            boolean held =
+                    story.await(story.begin(node, process -> process.core().releaseTransactions("s")));
+            assertThat(held).isTrue();
         }
         answer(story.await(write));
         assertThat(parts.get(0).judge(story.cluster, parts).finding()).isEqualTo(SnapshotFinding.SOUND);
@@ -401,10 +403,13 @@ assertThat(held).isTrue();
     void noEntryCrossesALink() {
         Plan plan = TypePlans.restarts(1, BucketType.SET, 0).withGrouping(Grouping.NONE);
         Fleet fleet = LinkedCounterTest.linked(new Plan(plan.clusters(), plan.links(), List.of()));
-        List<IndexStory> sites = fleet.clusters().stream().map(cluster -> new IndexStory(fleet, cluster)).toList();
+        List<IndexStory> sites = fleet.clusters().stream()
+                .map(cluster -> new IndexStory(fleet, cluster))
+                .toList();
         List<String> cities = List.of("Oslo", "Bergen");
         for (IndexStory site : sites) {
-            site.operator.create(IndexStory.bucket(site.cluster.setup().n()).withIndexes(BucketIndexes.of(List.of(BY_CITY))));
+            site.operator.create(
+                    IndexStory.bucket(site.cluster.setup().n()).withIndexes(BucketIndexes.of(List.of(BY_CITY))));
         }
         assertThat(sites.get(0).index("by-city")).isEqualTo(sites.get(1).index("by-city"));
 

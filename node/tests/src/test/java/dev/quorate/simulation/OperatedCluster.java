@@ -68,7 +68,7 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
     static Setup setup(long seed, int nodes, int founders, int log2Slots, long latencyNanos, double coldReads) {
         return new Setup(
                 seed,
- nodes,
+                nodes,
                 3,
                 2,
                 2,
@@ -77,7 +77,9 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
                 1,
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 latencyNanos,
-                true, MILLI, coldReads,
+                true,
+                MILLI,
+                coldReads,
                 MILLI,
                 0,
                 0,

@@ -23,7 +23,6 @@ import dev.quorate.simulation.world.ClusterSpec;
 import dev.quorate.simulation.world.Deployment;
 import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.Restore;
-import dev.quorate.simulation.world.Setup;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimPart;
 import dev.quorate.simulation.world.SimProcess;

@@ -67,6 +67,7 @@ public final class IndexPlans {
         return new IndexWorkload(
                 random.pick(CHANGE_SHARES),
                 false,
-                Moment.scatter(random, random.between(50, 110), plan.first().setup().chaosNanos()));
+                Moment.scatter(
+                        random, random.between(50, 110), plan.first().setup().chaosNanos()));
     }
 }

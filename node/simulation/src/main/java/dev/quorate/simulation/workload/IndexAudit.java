@@ -76,7 +76,9 @@ record IndexAudit(Stage stage, SimRandom random, List<IndexedKey> keys, List<Ind
                 List<Sibling> value = values.getOrDefault(key.name(), List.of());
                 int needed = value.isEmpty()
                         ? 0
-                        : key.values().entriesOf(value.get(0).value(), !index.partition().isEmpty());
+                        : key.values()
+                                .entriesOf(
+                                        value.get(0).value(), !index.partition().isEmpty());
                 int present = Collections.frequency(listed, key.name());
                 if (present != needed) {
                     differences.add(key.name() + " has " + present + " entries in " + index.name() + ", and its value "
@@ -92,13 +94,16 @@ record IndexAudit(Stage stage, SimRandom random, List<IndexedKey> keys, List<Ind
         stage.await(
                 "a get of each indexed key",
                 () -> values.size() == keys.size(),
-                () -> keys.stream().filter(key -> !values.containsKey(key.name())).forEach(key -> {
-                    RegisterCall read = key.history().begin(RegisterCall.Verb.GET, stage.world().now());
-                    stage.calls().get(stage.fleet().first(), IndexWorkload.BUCKET, key.name(), null, answer -> {
-                        read.ended(Result.of(answer), stage.world().now());
-                        values.put(key.name(), answer.siblings());
-                    });
-                }));
+                () -> keys.stream()
+                        .filter(key -> !values.containsKey(key.name()))
+                        .forEach(key -> {
+                            RegisterCall read = key.history()
+                                    .begin(RegisterCall.Verb.GET, stage.world().now());
+                            stage.calls().get(stage.fleet().first(), IndexWorkload.BUCKET, key.name(), null, answer -> {
+                                read.ended(Result.of(answer), stage.world().now());
+                                values.put(key.name(), answer.siblings());
+                            });
+                        }));
         return values;
     }
 
@@ -112,10 +117,14 @@ record IndexAudit(Stage stage, SimRandom random, List<IndexedKey> keys, List<Ind
                         .add(record));
         List<String> listed = new ArrayList<>();
         for (List<StoredRecord> all : copies.values()) {
-            StoredRecord latest = Collections.max(all, Comparator.comparingLong(copy -> IndexEntry.ballotOf(copy.object())));
-            long living = all.stream().filter(copy -> !copy.object().isDeleted()).count();
+            StoredRecord latest =
+                    Collections.max(all, Comparator.comparingLong(copy -> IndexEntry.ballotOf(copy.object())));
+            long living =
+                    all.stream().filter(copy -> !copy.object().isDeleted()).count();
             Bytes key = IndexEntry.indexedKeyOf(latest.object());
-            if (key != null && (cluster.exchanges() || 2 * living > cluster.owners(latest.key()).size())) {
+            if (key != null
+                    && (cluster.exchanges()
+                            || 2 * living > cluster.owners(latest.key()).size())) {
                 listed.add(key.utf8());
             }
         }

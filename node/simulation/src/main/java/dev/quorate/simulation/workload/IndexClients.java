@@ -84,7 +84,8 @@ final class IndexClients implements Workload.Clients {
     private List<IndexedKey> keysInUse() {
         while (keys.stream().filter(IndexedKey::takesWrites).count() < KEYS_IN_USE) {
             keys.add(new IndexedKey(
-                    stage.key("document" + keys.size()), new IndexedValues(stage.world().seed(), keys.size())));
+                    stage.key("document" + keys.size()),
+                    new IndexedValues(stage.world().seed(), keys.size())));
         }
         return keys.stream().filter(IndexedKey::takesWrites).toList();
     }
@@ -101,7 +102,8 @@ final class IndexClients implements Workload.Clients {
             case QUERY -> {
                 List<Index> indexes = operator.indexes().all();
                 if (!indexes.isEmpty()) {
-                    random.pick(IndexQuery.ofAll(stage, random, keys, random.pick(indexes))).begin();
+                    random.pick(IndexQuery.ofAll(stage, random, keys, random.pick(indexes)))
+                            .begin();
                 }
             }
         }
@@ -153,7 +155,9 @@ final class IndexClients implements Workload.Clients {
             actions.add(new ClientTransaction.KeyAction(
                     IndexWorkload.BUCKET,
                     name,
-                    key.equals(refusing) ? new ClientTransaction.KeyCondition(Long.MAX_VALUE) : ClientTransaction.KeyCondition.NONE,
+                    key.equals(refusing)
+                            ? new ClientTransaction.KeyCondition(Long.MAX_VALUE)
+                            : ClientTransaction.KeyCondition.NONE,
                     ClientTransaction.write(IndexWorkload.BUCKET, name, call.valueToPut(), null, life, null)));
         }
         transactions.write(actions, result -> {
@@ -171,7 +175,8 @@ final class IndexClients implements Workload.Clients {
     @Override
     public void probe() {
         operator.awaitBuilds();
-        IndexAudit audit = new IndexAudit(stage, random, keys, operator.indexes().all());
+        IndexAudit audit =
+                new IndexAudit(stage, random, keys, operator.indexes().all());
         if (workload.calm()) {
             audit.withoutQueries();
         } else {
@@ -190,12 +195,16 @@ final class IndexClients implements Workload.Clients {
     @Override
     public Optional<Workload.Clients> continuedIn(Stage restored, SnapshotTimes times) {
         IndexClients later = new IndexClients(
-                restored, workload, keys.stream().map(key -> key.restored(times)).toList());
+                restored,
+                workload,
+                keys.stream().map(key -> key.restored(times)).toList());
         later.operator.indexes().all().stream()
                 .flatMap(index -> IndexQuery.ofAll(restored, later.random, later.keys, index).stream())
                 .forEach(IndexQuery::begin);
         restored.schedule(
-                Moment.scatter(later.random, STEPS_AFTER_RESTORE, later.cluster.setup().chaosNanos()), later::step);
+                Moment.scatter(
+                        later.random, STEPS_AFTER_RESTORE, later.cluster.setup().chaosNanos()),
+                later::step);
         return Optional.of(later);
     }
 }

@@ -44,7 +44,9 @@ record IndexOperator(Stage stage, SimRandom random) {
     }
 
     private void ask(Consumer<Topology> request) {
-        stage.fleet().first().onAny(process -> request.accept(process.core().whole().topology()));
+        stage.fleet()
+                .first()
+                .onAny(process -> request.accept(process.core().whole().topology()));
     }
 
     private Consumer<ChangeOutcome> counting(String situation) {

@@ -146,7 +146,9 @@ final class IndexQuery {
         } else {
             passTo(placeOf(rank.getAsInt()));
             sinceNanos = beganNanos;
-            key.history().begin(RegisterCall.Verb.GET, beganNanos).scanned(shown, stage.world().now());
+            key.history()
+                    .begin(RegisterCall.Verb.GET, beganNanos)
+                    .scanned(shown, stage.world().now());
             stage.calls().met("index_keys_shown");
         }
     }
@@ -170,7 +172,9 @@ final class IndexQuery {
     private void omitted(IndexedKey key, int rank) {
         long puts = key.values().putsWith(tag, rank) & ((1L << key.history().writes()) - 1);
         if (puts != 0) {
-            key.history().begin(RegisterCall.Verb.GET, sinceNanos).omitted(puts, stage.world().now());
+            key.history()
+                    .begin(RegisterCall.Verb.GET, sinceNanos)
+                    .omitted(puts, stage.world().now());
         }
     }
 

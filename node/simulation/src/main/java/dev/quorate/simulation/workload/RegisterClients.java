@@ -7,7 +7,6 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.ExpiryTimes;

@@ -53,7 +53,8 @@ public record RestoredRun(ClusterSpec cluster, List<Workload<?>> others, List<Mo
             clients.readAtOnce();
             List<Workload.Clients> all = new ArrayList<>();
             others.forEach(workload -> all.add(workload.start(stage)));
-            original.clients().forEach(each -> each.continuedIn(stage, snapshot.times()).ifPresent(all::add));
+            original.clients()
+                    .forEach(each -> each.continuedIn(stage, snapshot.times()).ifPresent(all::add));
             SnapshotWorkload.schedule(stage, steps, clients.groups, clients.fencing);
             all.add(clients);
             return all;

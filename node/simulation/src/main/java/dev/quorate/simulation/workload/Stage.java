@@ -21,7 +21,13 @@ import java.util.stream.Stream;
  *
  * @param clients of all workloads, once they have started
  */
-public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls, Grouping grouping, List<Workload.Clients> clients) {
+public record Stage(
+        Fleet fleet,
+        Checks checks,
+        Settling settling,
+        ApiCalls calls,
+        Grouping grouping,
+        List<Workload.Clients> clients) {
     private static final long LOOK_NANOS = 200_000_000L;
     private static final long PATIENCE_NANOS = 30_000_000_000L;
 

@@ -205,7 +205,10 @@ public final class MachineRoom {
                 settings.of(process.identity(), machine.disk().admitted()),
                 ports,
                 settings.goesByOwnClocks() ? new OwnClocks() : Electorate.ALL_MEMBERS);
-        process.run(core, machine.supportedLevel(), ports.stream().map(NodeEnvironment::capacity).toList());
+        process.run(
+                core,
+                machine.supportedLevel(),
+                ports.stream().map(NodeEnvironment::capacity).toList());
         observer.started(process);
         core.whole().ring().onChange((before, now) -> {
             observer.adopted(process.name(), now);

@@ -122,7 +122,17 @@ final class AnyRingState {
         Bucket bucket = catalog.buckets().stream()
                 .filter(each -> each.type() == BucketType.LINEARIZABLE)
                 .findFirst()
-                .orElse(new Bucket("b" + catalog.nextId(), catalog.nextId(), 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN, Mode.STRICT, Mode.STRICT, Bucket.Repair.ASYNC, Bytes.EMPTY)
+                .orElse(new Bucket(
+                                "b" + catalog.nextId(),
+                                catalog.nextId(),
+                                1,
+                                1,
+                                1,
+                                Bucket.BlindWrites.OVERWRITE_SEEN,
+                                Mode.STRICT,
+                                Mode.STRICT,
+                                Bucket.Repair.ASYNC,
+                                Bytes.EMPTY)
                         .withType(BucketType.LINEARIZABLE, 0));
         List<Index> present = bucket.indexes().all();
         if (random.nextInt(4) < present.size()) {
@@ -132,13 +142,17 @@ final class AnyRingState {
         int id = catalog.nextIndexId(0, 0);
         Index index = new Index("i" + id, fields(random.nextInt(5)), fields(1 + random.nextInt(4)))
                 .unbuilt(id)
-                .withProgress(random.nextBoolean() ? null : new KeyHash(random.nextLong(), random.nextLong()), random.nextInt(1000));
+                .withProgress(
+                        random.nextBoolean() ? null : new KeyHash(random.nextLong(), random.nextLong()),
+                        random.nextInt(1000));
         BucketIndexes indexes = bucket.indexes();
-        edit.buckets(catalog.with(bucket.withIndexes(random.nextBoolean() ? indexes.with(index) : indexes.withNew(index, edit.version))));
+        edit.buckets(catalog.with(
+                bucket.withIndexes(random.nextBoolean() ? indexes.with(index) : indexes.withNew(index, edit.version))));
     }
 
     private List<IndexField> fields(int count) {
-        return Stream.generate(() -> new IndexField("/ä~1" + random.nextInt(100), FieldType.values()[random.nextInt(FieldType.values().length)]))
+        return Stream.generate(() -> new IndexField(
+                        "/ä~1" + random.nextInt(100), FieldType.values()[random.nextInt(FieldType.values().length)]))
                 .limit(count)
                 .toList();
     }
@@ -151,7 +165,7 @@ final class AnyRingState {
                         1,
                         1,
                         1,
-                        Bucket.BlindWrites.OVERWRITE_SEEN ,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
                         Mode.STRICT,
                         Mode.STRICT,
                         Bucket.Repair.ASYNC,

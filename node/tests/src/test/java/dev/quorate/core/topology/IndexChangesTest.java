@@ -11,7 +11,6 @@ import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.FieldType;
 import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.IndexField;
@@ -34,7 +33,17 @@ class IndexChangesTest {
     }
 
     private static Bucket linearizable(String name, List<Index> indexes) {
-        return new Bucket(name, 7, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN, Mode.STRICT, Mode.STRICT, Bucket.Repair.ASYNC, Bytes.EMPTY)
+        return new Bucket(
+                        name,
+                        7,
+                        3,
+                        2,
+                        2,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Mode.STRICT,
+                        Mode.STRICT,
+                        Bucket.Repair.ASYNC,
+                        Bytes.EMPTY)
                 .withType(BucketType.LINEARIZABLE, 0)
                 .withIndexes(BucketIndexes.of(indexes));
     }
@@ -87,8 +96,14 @@ class IndexChangesTest {
         Index unbuilt = byCity();
 
         commit(IndexChanges.progress(unbuilt.withProgress(new KeyHash(2, 0), 5)));
-        assertThat(IndexChanges.progress(unbuilt.withProgress(new KeyHash(1, 0), 3)).on(ring)).isEqualTo(Step.Done.INSTANCE);
-        assertThat(IndexChanges.withBuildsRestarted(ring.buckets()).named("users").indexes().all()).containsExactly(unbuilt);
+        assertThat(IndexChanges.progress(unbuilt.withProgress(new KeyHash(1, 0), 3))
+                        .on(ring))
+                .isEqualTo(Step.Done.INSTANCE);
+        assertThat(IndexChanges.withBuildsRestarted(ring.buckets())
+                        .named("users")
+                        .indexes()
+                        .all())
+                .containsExactly(unbuilt);
 
         commit(IndexChanges.progress(unbuilt.withProgress(null, 9)));
         assertThat(byCity()).isEqualTo(unbuilt.withProgress(null, 9));
@@ -119,7 +134,8 @@ class IndexChangesTest {
         NodeId member = new NodeId(4);
 
         assertThat(Admissions.vacate(ring, member, false).buckets()).isEqualTo(ring.buckets());
-        assertThat(Admissions.vacate(ring, member, true).buckets().isDropped(byCity().id())).isTrue();
+        assertThat(Admissions.vacate(ring, member, true).buckets().isDropped(byCity().id()))
+                .isTrue();
     }
 
     @Test
@@ -138,7 +154,8 @@ class IndexChangesTest {
 
         assertThat(refusal(IndexChanges.create("nobody", BY_CITY))).contains("BUCKET_UNKNOWN");
         assertThat(refusal(IndexChanges.create("default", BY_CITY))).contains("only a linearizable bucket");
-        assertThat(refusal(IndexChanges.create("users", index("by-city", "/town")))).contains("with other fields");
+        assertThat(refusal(IndexChanges.create("users", index("by-city", "/town"))))
+                .contains("with other fields");
         assertThat(refusal(IndexChanges.drop("users", "by-age", byCity().id()))).contains("INDEX_UNKNOWN");
         assertThat(refusal(buckets.create(linearizable("users", List.of(index("by-age", "/age"))), false)))
                 .contains("exists without these indexes");
@@ -146,15 +163,21 @@ class IndexChangesTest {
 
     @Test
     void aClusterOfTheFormerLevelGetsNoIndex() {
-        ring = PlanWorld.ofFiles(4, 1, 2).edit().buckets(BucketCatalog.NONE.or(PlanWorld.BUCKETS)).build();
+        ring = PlanWorld.ofFiles(4, 1, 2)
+                .edit()
+                .buckets(BucketCatalog.NONE.or(PlanWorld.BUCKETS))
+                .build();
         createUsers();
 
         assertThat(refusal(IndexChanges.create("users", BY_CITY))).contains("need level 12", "has 11");
-        assertThat(refusal(buckets.create(linearizable("other", List.of(BY_CITY)), false))).contains("need level 12");
+        assertThat(refusal(buckets.create(linearizable("other", List.of(BY_CITY)), false)))
+                .contains("need level 12");
     }
 
     private static List<Index> mostIndexes(String path) {
-        return IntStream.range(0, BucketIndexes.MAX_INDEXES).mapToObj(number -> index("i" + number, path)).toList();
+        return IntStream.range(0, BucketIndexes.MAX_INDEXES)
+                .mapToObj(number -> index("i" + number, path))
+                .toList();
     }
 
     /** Creates buckets with these indexes until one is refused, and returns why. */

@@ -37,34 +37,51 @@ class EntryKeysTest {
 
     /** Each as its partition key, and its sort key in hexadecimal digits. */
     private static List<String> entries(List<IndexField> partition, List<IndexField> sort, String json) {
-        Bucket bucket = new Bucket("users", KEY.bucketId(), 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN, Mode.STRICT, Mode.STRICT, Bucket.Repair.ASYNC, Bytes.EMPTY)
+        Bucket bucket = new Bucket(
+                        "users",
+                        KEY.bucketId(),
+                        1,
+                        1,
+                        1,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Mode.STRICT,
+                        Mode.STRICT,
+                        Bucket.Repair.ASYNC,
+                        Bytes.EMPTY)
                 .withType(BucketType.LINEARIZABLE, 0)
                 .withIndexes(new BucketIndexes(List.of(new Index("any", partition, sort).unbuilt(INDEX_ID)), 0));
         Member member = new Member(new NodeId(1), 1, "dc", "rack", "host");
         CurrentRing ring = new CurrentRing(RingState.of(SlotAllocator.initial(List.of(member), 1, 0)));
-        return new EntryKeys(new Keyspace(List.of(bucket), HASH_SEED, ring), ring, new JsonFieldReader(), new RunLengths())
-                .of(KEY, Sibling.Content.VALUE, Bytes.utf8(json))
-                .keys()
-                .stream()
-                .map(entry -> entry.bytes().utf8().substring(0, 33) + entry.bytes().hex().substring(66))
-                .toList();
+        return new EntryKeys(
+                        new Keyspace(List.of(bucket), HASH_SEED, ring), ring, new JsonFieldReader(), new RunLengths())
+                .of(KEY, Sibling.Content.VALUE, Bytes.utf8(json)).keys().stream()
+                        .map(entry -> entry.bytes().utf8().substring(0, 33)
+                                + entry.bytes().hex().substring(66))
+                        .toList();
     }
 
     @Test
     void theKeyOfAnEntryHasFixedBytes() {
         String json = "{\"city\":\"Oslo\",\"age\":19.99,\"icon\":\"AAH/\"}";
 
-        assertThat(entries(List.of(CITY), List.of(), json)).containsExactly("d8cb95ebd4983736603fcafa8a1bf202/" + HASH_OF_KEY);
-        assertThat(entries(List.of(CITY), List.of(AGE, ICON), json)).containsExactly("d8cb95ebd4983736603fcafa8a1bf202/b927c6" + "01010102ff00" + HASH_OF_KEY);
-        assertThat(entries(List.of(CITY, AGE), List.of(), json)).containsExactly("e0641968d099d4a4de6fe578442e62f1/" + HASH_OF_KEY);
-        assertThat(entries(List.of(), List.of(CITY), json)).containsExactly("1d8e991efbbd40ac3caac29c04371beb/4f736c6f00" + HASH_OF_KEY);
+        assertThat(entries(List.of(CITY), List.of(), json))
+                .containsExactly("d8cb95ebd4983736603fcafa8a1bf202/" + HASH_OF_KEY);
+        assertThat(entries(List.of(CITY), List.of(AGE, ICON), json))
+                .containsExactly("d8cb95ebd4983736603fcafa8a1bf202/b927c6" + "01010102ff00" + HASH_OF_KEY);
+        assertThat(entries(List.of(CITY, AGE), List.of(), json))
+                .containsExactly("e0641968d099d4a4de6fe578442e62f1/" + HASH_OF_KEY);
+        assertThat(entries(List.of(), List.of(CITY), json))
+                .containsExactly("1d8e991efbbd40ac3caac29c04371beb/4f736c6f00" + HASH_OF_KEY);
     }
 
     @Test
     void onlyTheFirstPartitionFieldMayBeAnArray() {
         String json = "{\"city\":[\"Oslo\",null,\"Bergen\",\"Oslo\"],\"age\":19.99}";
 
-        assertThat(entries(List.of(CITY), List.of(), json)).containsExactly("d8cb95ebd4983736603fcafa8a1bf202/" + HASH_OF_KEY, "63ab2b23fe17604805e125d1bae393d2/" + HASH_OF_KEY);
+        assertThat(entries(List.of(CITY), List.of(), json))
+                .containsExactly(
+                        "d8cb95ebd4983736603fcafa8a1bf202/" + HASH_OF_KEY,
+                        "63ab2b23fe17604805e125d1bae393d2/" + HASH_OF_KEY);
         assertThat(entries(List.of(AGE, CITY), List.of(), json)).isEmpty();
         assertThat(entries(List.of(AGE), List.of(CITY), json)).isEmpty();
         assertThat(entries(List.of(), List.of(CITY), json)).isEmpty();
@@ -73,7 +90,9 @@ class EntryKeysTest {
 
     @Test
     void theRecordOfAnEntryHasFixedBytes() {
-        assertThat(IndexEntry.live(1025, KEY.bytes()).encoded().hex()).isEqualTo("0100ffffffff07140180080001008108000000000000000000023137");
-        assertThat(IndexEntry.deleted(1026).encoded().hex()).isEqualTo("0100ffffffff0714018108000100820800000000000000000100");
+        assertThat(IndexEntry.live(1025, KEY.bytes()).encoded().hex())
+                .isEqualTo("0100ffffffff07140180080001008108000000000000000000023137");
+        assertThat(IndexEntry.deleted(1026).encoded().hex())
+                .isEqualTo("0100ffffffff0714018108000100820800000000000000000100");
     }
 }
