@@ -56,6 +56,7 @@ volumes:
   deleteClaims: true
 
 # By name, the options of 'kvctl bucket create', such as {sessions: {type: latest, ttl: 30m}}. A bucket that exists stays as it is.
+# A linearizable one may have indexes: {by-city: {partition: [city], sort: ["age:number"]}}. Those that it lacks are added, also later.
 buckets: {}
 
 # By name, the rights, such as {shop: {write: [carts], read: [prices]}} or {ops: {admin: true}}. Each user gets a Secret with token and ca.crt.

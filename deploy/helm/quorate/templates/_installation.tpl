@@ -44,7 +44,18 @@
 {{- end }}
 {{- $all := list }}
 {{- range $name, $settings := $buckets }}
-  {{- $all = append $all (dict "name" $name "options" (include "quorate.options" $settings | fromJsonArray)) }}
+  {{- $indexes := list }}
+  {{- range $index, $fieldsByRole := $settings.indexes }}
+    {{- $fields := list }}
+    {{- range $role, $names := $fieldsByRole }}
+      {{- range $names }}
+        {{- $fields = append $fields (print $role "=" .) }}
+      {{- end }}
+    {{- end }}
+    {{- $indexes = append $indexes (dict "name" $index "fields" $fields) }}
+  {{- end }}
+  {{- $options := include "quorate.options" (omit $settings "indexes") | fromJsonArray }}
+  {{- $all = append $all (dict "name" $name "options" $options "indexes" $indexes) }}
 {{- end }}
 {{- toJson $all }}
 {{- end }}

@@ -60,6 +60,11 @@
     {{- fail "snapshots.schedule and restore.snapshot need snapshots.store or snapshots.claim" }}
   {{- end }}
 {{- end }}
+{{- range $name, $settings := .Values.buckets }}
+  {{- if and $settings.indexes (ne ($settings.type | default "siblings") "linearizable") }}
+    {{- fail (printf "buckets.%s has indexes, so it needs the type linearizable" $name) }}
+  {{- end }}
+{{- end }}
 {{- if .Values.redis.enabled }}
   {{- if not (or .Values.redis.tlsSecret .Values.redis.insecure) }}
     {{- fail "redis.enabled needs redis.tlsSecret, or redis.insecure=true for a password without TLS" }}

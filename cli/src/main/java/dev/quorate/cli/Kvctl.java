@@ -1,5 +1,6 @@
 package dev.quorate.cli;
 
+import dev.quorate.cli.index.IndexGroup;
 import dev.quorate.cli.autoscale.AutoscaleGroup;
 import dev.quorate.cli.autoscale.AutoscaleRunCommand;
 import dev.quorate.cli.backup.BackupGroup;
@@ -120,6 +121,7 @@ public final class Kvctl {
             "set",
             "lock",
             "query",
+            "index",
             "scan",
             "import",
             "export",
@@ -216,6 +218,7 @@ public final class Kvctl {
             case "set" -> SetGroup.class;
             case "lock" -> LockCommand.class;
             case "query" -> QueryCommand.class;
+            case "index" -> IndexGroup.class;
             case "scan" -> ScanCommand.class;
             case "import" -> ImportCommand.class;
             case "export" -> ExportCommand.class;

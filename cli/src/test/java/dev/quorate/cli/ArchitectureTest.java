@@ -30,6 +30,7 @@ class ArchitectureTest {
             Set.of("reconcile"),
             Set.of("bulk", "link", "node", "top", "autoscale"),
             Set.of("key", "repair", "user"),
+            Set.of("index"),
             Set.of("bucket", "kubernetes"),
             Set.of("backup"),
             Set.of("snapshot"),

@@ -43,6 +43,9 @@ record Backup(Path folder, Manifest manifest) {
     /** It holds whole transactions. An earlier kvctl refuses it, and does not restore the entries that later scans have superseded. */
     private static final String WHOLE_FORMAT = "quorate.backup.v5";
 
+    /** It has indexes, and may hold a part of a transaction. A kvctl without indexes refuses it, as it refuses whole ones, and does not restore the buckets without them. */
+    private static final String INDEXED_FORMAT = "quorate.backup.v6";
+
     static final String MANIFEST = "backup.json";
 
     private static final int PROBLEMS_NAMED = 20;
@@ -51,6 +54,9 @@ record Backup(Path folder, Manifest manifest) {
     static String formatFor(Collection<Bucket> buckets, boolean increment, boolean whole) {
         if (whole && buckets.stream().anyMatch(Backup::isLinearizable)) {
             return WHOLE_FORMAT;
+        }
+        if (buckets.stream().anyMatch(bucket -> bucket.getIndexesCount() > 0)) {
+            return INDEXED_FORMAT;
         }
         if (buckets.stream().anyMatch(bucket -> !bucket.getSeparator().isEmpty())) {
             return GROUPED_FORMAT;
@@ -76,7 +82,7 @@ record Backup(Path folder, Manifest manifest) {
     }
 
     static boolean isKnownFormat(String format) {
-        return List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT, GROUPED_FORMAT, WHOLE_FORMAT)
+        return List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT, GROUPED_FORMAT, WHOLE_FORMAT, INDEXED_FORMAT)
                 .contains(format);
     }
 
@@ -108,7 +114,7 @@ record Backup(Path folder, Manifest manifest) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
                     "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT + " to "
-                            + WHOLE_FORMAT,
+                            + INDEXED_FORMAT,
                     "use kvctl " + manifest.getRelease() + " or newer");
         }
         for (Part part : manifest.getPartsList()) {

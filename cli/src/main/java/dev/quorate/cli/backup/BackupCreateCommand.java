@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Each key is read from R owners, with all its siblings and their expiry. Different keys are read at"
                     + " different moments, but the backup holds each transaction wholly or not at all. For that it may pause"
-                    + " transactions at its end, usually for less than a second. The right 'read *' is enough for the keys; users and most settings of buckets need an"
+                    + " transactions at its end, usually for less than a second. The right 'read *' is enough for the keys; users, indexes and most settings of buckets need an"
                     + " administrator. If the command stops early, the same command continues. Exits with 9 if siblings of a key are missing, if it cannot get whole transactions,"
                     + " or if an administrator does not reach the admin addresses.",
             "",
@@ -404,7 +404,7 @@ final class BackupCreateCommand extends KvctlCommand {
             }
         }
         if (now.withheld() != null) {
-            say("warning: the backup has no users, and of the settings of buckets only N, R and W: " + now.withheld());
+            say("warning: the backup has no users, and of the settings of buckets only N, R and W, without indexes: " + now.withheld());
         }
         return begun.toBuilder()
                 .setFormat(Backup.formatFor(buckets.values(), since != null, whole))

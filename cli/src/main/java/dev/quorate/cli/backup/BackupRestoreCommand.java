@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.cli.index.CarriedIndexes;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.BackupChain.Piece;
 import dev.quorate.cli.bucket.BucketWarnings;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Checks everything that can be checked, and then writes each value anew through {@link RestoreWriter}. Settings of buckets and users come last. */
+/** Checks everything that can be checked, and then writes each value anew through {@link RestoreWriter}. Settings of buckets, users and indexes come last. */
 @Command(
         name = "restore",
         description = "Write a backup into empty buckets of this cluster, which may have any size.",
@@ -54,7 +55,8 @@ import picocli.CommandLine.Parameters;
                     + " replicas of its cluster gets all of this one. Siblings stay"
                     + " siblings, and values keep their time of expiry. A bucket that exists gets the settings of the backup, and each change is printed."
                     + " Without --bucket it also adds the users that the cluster lacks, with"
-                    + " their tokens. If the command stops early, the same command continues. Exits with 9 if some keys were not written.",
+                    + " their tokens. After the last key, it creates the indexes that are missing, and waits for their builds."
+ + " If the command stops early, the same command continues. Exits with 9 if some keys were not written, or a build stands still.",
             "",
             "Examples:",
             "  kvctl backup restore /backup/friday",
@@ -94,6 +96,9 @@ final class BackupRestoreCommand extends KvctlCommand {
     private boolean allOwners;
 
     @Mixin
+    private CarriedIndexes indexes;
+
+    @Mixin
     private Pace pace;
 
     /** By the name in the backup. */
@@ -116,6 +121,7 @@ final class BackupRestoreCommand extends KvctlCommand {
         try (AdminConnection admin = AdminConnection.of(endpoints, options().timeout())) {
             chooseTargets(backup.manifest(), BucketChanges.list(admin));
             targets.values().forEach(RestoreTarget::requireType);
+            targets.values().forEach(target -> indexes.plan(target.saved(), target.name(), admin.topology()));
             if (!backup.holdsWholeTransactions()) {
                 TornTransactions.note(
                                 "a backup",
@@ -171,6 +177,7 @@ final class BackupRestoreCommand extends KvctlCommand {
                     pace.patiently(() -> BucketChanges.update(admin, bucket.getName(), bucket.getSettings()));
                 }
                 List<String> users = chosen.isEmpty() && !noUsers ? addUsers(admin, backup.manifest()) : List.of();
+                indexes.create(admin, pace, this::say);
                 if (unconfirmed > 0 && total.isComplete()) {
                     journal.finish();
                 } else {
@@ -185,6 +192,7 @@ final class BackupRestoreCommand extends KvctlCommand {
             } catch (IOException e) {
                 throw new CommandFailure(ExitCode.FAILURE, FileErrors.cause(e), journal.howToContinue(), e);
             }
+            indexes.awaitReady(admin, options(), pace, this::say);
         }
         return total.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
     }
@@ -362,7 +370,7 @@ final class BackupRestoreCommand extends KvctlCommand {
         }
         if (!backup.manifest().getByAdmin()) {
             say(
-                    "warning: the backup has no users, and of the settings of buckets only N, R and W: check 'kvctl bucket ls'");
+                    "warning: the backup has no users, and of the settings of buckets only N, R and W, without indexes: check 'kvctl bucket ls'");
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.cli.index.IndexSpec;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Endpoint;
@@ -30,7 +31,7 @@ record Catalog(
         try (AdminConnection admin = AdminConnection.of(endpoints, timeout)) {
             try {
                 return new Catalog(
-                        BucketChanges.listWithDictionaries(admin),
+                        BucketChanges.listWithDictionaries(admin).stream().map(Catalog::withoutBuilds).toList(),
                         users(admin),
                         null,
                         admin.topology().getEpoch(),
@@ -50,6 +51,11 @@ record Catalog(
                         admin.topology().getRowWidth());
             }
         }
+    }
+
+    /** A backup has no entries, so the ids and the progress of indexes would mean nothing in it. */
+    private static Bucket withoutBuilds(Bucket bucket) {
+        return bucket.toBuilder().clearIndexes().addAllIndexes(IndexSpec.definitions(bucket)).build();
     }
 
     private static Bucket outline(Topology.Bucket bucket) {

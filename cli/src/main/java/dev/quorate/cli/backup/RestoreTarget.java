@@ -195,13 +195,14 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         }
     }
 
-    /** A local bucket is local from the start, so that no key leaves the cluster. */
+    /** A local bucket is local from the start, so that no key leaves the cluster. The indexes come after the last key. */
     private Bucket create(AdminConnection admin, int formerReplicas) {
         Bucket.Builder wanted = BucketChanges.fitted(
                         saved, formerReplicas, admin.topology().getRowWidth())
                 .toBuilder()
                 .setName(name)
                 .clearId()
+.clearIndexes()
                 .clearSettings();
         if (type() == TypeName.linearizable) {
             wanted.setFirstVersion(versions.ofCopy(admin.topology().getEpoch()));

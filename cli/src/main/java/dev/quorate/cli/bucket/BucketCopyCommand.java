@@ -1,5 +1,7 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.cli.connect.Levels;
+import dev.quorate.cli.index.CarriedIndexes;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.BulkBucket;
 import dev.quorate.cli.bulk.BulkOptions;
@@ -55,6 +57,8 @@ import picocli.CommandLine.Parameters;
                     + " the default expiry of TO, if it has one. Keys that TO holds with the same values and expiries are not"
                     + " written again, so the command is safe to repeat. It deletes no key, and is no snapshot: it may"
                     + " miss writes that are made while it runs.",
+            "",
+            "After the last key, a linearizable TO gets those indexes of FROM that it lacks, except with --undelete. The command waits for their builds, and exits with 9 if one stands still.",
             "",
             "If it stops early, standard error has the command that continues it. Exits with 9 if TO refused"
                     + " some keys, or holds other values or expiries for them and --overwrite is not set. It does"
@@ -152,6 +156,9 @@ final class BucketCopyCommand extends KvctlCommand {
     @Mixin
     private QuietBuckets quiet;
 
+    @Mixin
+    private CarriedIndexes indexes;
+
     private final CopyTally tally = new CopyTally(this::say);
 
     @Override
@@ -186,6 +193,7 @@ final class BucketCopyCommand extends KvctlCommand {
             TimedTopology sourceCluster = topology(sourceNodes);
             ByteString beginning = beginning(sourceCluster.topology());
             OtherValues policy = undelete ? OtherValues.FILL : overwrite ? OtherValues.OVERWRITE : OtherValues.KEEP;
+            planIndexes(sourceCluster, sourceNodes, targetCluster, targetNodes);
             BulkBucket copy = new BulkBucket(prepare(sourceCluster, targetCluster, targetNodes));
             PageCopier copier = new PageCopier(writer, BulkTarget.ofCopy(targetCluster, copy, policy), tally);
             // If FROM is not listed, the scan's error says why.
@@ -204,14 +212,59 @@ final class BucketCopyCommand extends KvctlCommand {
             try {
                 copy(source, new BulkBucket(original).scanRequest().setPrefix(beginning), copier, target, position);
                 unconfirmed = writer.settle(targetNodes, timeout);
+                if (!indexes.isEmpty()) {
+                    try (AdminConnection admin = pace.patiently(() -> AdminConnection.of(targetNodes, timeout))) {
+                        indexes.create(admin, pace, this::say);
+                    }
+                }
             } catch (CommandFailure failure) {
                 say("so far: " + tally.line("copied"));
                 throw position.withCommand(failure);
             }
             ExitCode code = report(unconfirmed);
             quiet.require(source, resume == null ? counts : countsOfFirstRun, to + " may hold a part of a transaction");
+            if (!indexes.isEmpty()) {
+                try (AdminConnection admin = pace.patiently(() -> AdminConnection.of(targetNodes, timeout))) {
+                    indexes.awaitReady(admin, options(), pace, this::say);
+                }
+            }
             return code;
         }
+    }
+
+    /** A linearizable TO takes the place of FROM, unless it only gets keys back. */
+    private void planIndexes(TimedTopology source, List<Endpoint> sourceNodes, TimedTopology target, List<Endpoint> targetNodes) {
+        Topology.Bucket original = source.bucket(from);
+        if (indexes.isDisabled() || !Levels.allowIndexes(source.topology()) || original == null || !isSuccessor(original, target.bucket(to))) {
+            return;
+        }
+        List<Bucket> originals = bucketsForAdmins(sourceNodes, from);
+        if (originals != null) {
+            Bucket described = BucketChanges.named(originals, from);
+            if (described.getIndexesCount() > 0 && bucketsForAdmins(targetNodes, to) != null) {
+                indexes.plan(described, to, target.topology());
+            }
+        }
+    }
+
+    /** Null for a user who is no administrator there, or does not reach the admin addresses. */
+    private @Nullable List<Bucket> bucketsForAdmins(List<Endpoint> nodes, String bucket) {
+        try (AdminConnection admin = AdminConnection.of(nodes, options().timeout())) {
+            return BucketChanges.list(admin);
+        } catch (CommandFailure failure) {
+            if (failure.exitCode() != ExitCode.DENIED && failure.exitCode() != ExitCode.CANNOT_CONNECT) {
+                throw failure;
+            }
+            say("warning: no indexes are copied, because those of " + bucket + " cannot be read: " + failure.text());
+            return null;
+        }
+    }
+
+    /** Whether clients can move from the one to the other. After an undelete, they stay with TO, whose versions only have to rise above its own. */
+    private boolean isSuccessor(Topology.Bucket original, Topology.@Nullable Bucket copy) {
+        return !undelete
+                && TypeName.of(original.getType()) == TypeName.linearizable
+                && (copy == null || copy.getType() == original.getType());
     }
 
     /** Without them, a continued copy cannot rule transactions out. */
@@ -299,11 +352,7 @@ final class BucketCopyCommand extends KvctlCommand {
             noteOtherSeparator(copy, wantedSeparator);
         }
         TypeName type = original == null ? TypeName.siblings : TypeName.of(original.getType());
-        // After an undelete, clients stay with TO, whose versions only have to rise above its own.
-        if (original != null
-                && !undelete
-                && type == TypeName.linearizable
-                && (copy == null || copy.getType() == original.getType())) {
+        if (original != null && isSuccessor(original, copy)) {
             return prepareLinearizable(
                     new FirstVersions(original.getFirstVersion(), source.getEpoch()),
                     copy,

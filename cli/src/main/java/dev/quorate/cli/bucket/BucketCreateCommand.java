@@ -1,5 +1,6 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.cli.index.IndexSpec;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  kvctl bucket create names --type linearizable",
+            "  kvctl bucket create users --type linearizable --index 'by-zip partition=zip'",
             "  kvctl bucket create messages --type latest --separator /",
             "  kvctl bucket create carts --blind-writes sibling",
             "  kvctl bucket create sessions --ttl 30m --max-ttl 30d"
@@ -87,6 +89,12 @@ final class BucketCreateCommand extends KvctlCommand {
                     "Compress the values with this dictionary, from 'kvnode config dictionary' or 'zstd --train'. The cluster stores it.")
     private @Nullable Path dictionaryFile;
 
+    @Option(
+            names = "--index",
+            paramLabel = "INDEX",
+            description = "An index of a linearizable bucket, with the fields of 'kvctl index create': " + IndexSpec.EXAMPLE + ". Repeat it for more.")
+    private List<String> indexes = List.of();
+
     @Mixin
     private BucketOptions settings;
 
@@ -95,6 +103,7 @@ final class BucketCreateCommand extends KvctlCommand {
         BucketChanges.checkName(name);
         Bucket.Builder wanted =
                 Bucket.newBuilder().setName(name).setType(type.type()).setSettings(settings.settings());
+        wanted.addAllIndexes(IndexSpec.parseAll(indexes, type));
         if (separator != null) {
             wanted.setSeparator(Separator.parse(separator).bytes());
         }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.cli.index.IndexSpec;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -16,7 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A bucket in one word, such as {@code prices:latest,ttl=1h,changes=1d}. The settings are the options of {@code kvctl bucket set}, and {@code separator}. */
+/** A bucket in one word, such as {@code prices:latest,ttl=1h,changes=1d}. The settings are the options of {@code kvctl bucket set}, {@code separator} and {@code index}. */
 public final class BucketSpec {
     private static final String NEXT_STEP =
             "write for example --bucket prices:latest,ttl=1h; 'kvctl bucket create --help' has the types and settings";
@@ -27,6 +28,9 @@ public final class BucketSpec {
         @Option(names = "--separator")
         @Nullable
         String separator;
+
+        @Option(names = "--index")
+        List<String> indexes = List.of();
 
         @Mixin
         BucketOptions settings = new BucketOptions();
@@ -75,6 +79,7 @@ public final class BucketSpec {
                                 ? ByteString.EMPTY
                                 : Separator.parse(given.separator).bytes())
                 .setSettings(given.settings.settings())
+                .addAllIndexes(IndexSpec.parseAll(given.indexes, type))
                 .build();
     }
 

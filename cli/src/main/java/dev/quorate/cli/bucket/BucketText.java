@@ -1,5 +1,6 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.cli.index.IndexText;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Duration;
 import dev.quorate.cli.terminal.Lifetimes;
@@ -31,10 +32,11 @@ final class BucketText {
                         "COMPRESSED",
                         "CHANGES",
                         "SEPARATOR",
+"INDEXES",
                         "TYPE")
                 .optional("COMPRESSED")
                 .optional("CHANGES")
-                .optional("SEPARATOR");
+                .optional("SEPARATOR").optional("INDEXES");
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
             Separator separator = Separator.of(bucket.getSeparator());
@@ -53,6 +55,7 @@ final class BucketText {
                     bucket.getCompressed() ? "yes" : "-",
                     cell(settings.getChanges()),
                     separator == null ? "-" : separator.cell(),
+IndexText.cell(bucket),
                     TypeName.of(bucket.getType()) + (settings.getLocal() ? ", local" : ""));
         }
         return table;
@@ -84,6 +87,9 @@ final class BucketText {
         Separator separator = Separator.of(bucket.getSeparator());
         if (separator != null) {
             json.addProperty("separator", separator.toString());
+        }
+        if (bucket.getIndexesCount() > 0) {
+            json.add("indexes", IndexText.json(bucket));
         }
         if (settings.getLocal()) {
             json.addProperty("local", true);

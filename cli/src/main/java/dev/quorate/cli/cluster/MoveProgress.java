@@ -8,30 +8,23 @@ import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Quantities;
-import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.terminal.ProgressBar;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 
-/** Waits until a committed plan is carried out, and shows the progress: as a bar on a terminal, else as a line every ten seconds. */
+/** Waits until a committed plan is carried out, and shows the progress. */
 public final class MoveProgress {
-    private static final int BAR = 30;
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
 
-    private final PrintStream err;
-    private final boolean animated;
+    private final ProgressBar bar;
     private final long beganNanos = System.nanoTime();
     private int most;
-    private String shown = "";
-    private long shownNanos;
 
     public MoveProgress(GlobalOptions options) {
-        this.err = options.terminal().err();
-        this.animated = options.animated();
+        this.bar = new ProgressBar(options);
     }
 
     /**
@@ -62,17 +55,16 @@ public final class MoveProgress {
                     .toList();
             if (cluster.getMoves() > 0) {
                 for (String line : lostKeys.news()) {
-                    endLine();
-                    err.println(line);
+                    bar.say(line);
                 }
             }
             show(cluster, leaving);
             if (cluster.getMoves() == 0 && leaving.isEmpty() && !cluster.hasGrowth()) {
-                endLine();
+                bar.endLine();
                 return;
             }
             if (System.nanoTime() - giveUpAtNanos > 0) {
-                endLine();
+                bar.endLine();
                 throw new CommandFailure(
                         ExitCode.DEADLINE,
                         cluster.getMoves() + " moves are left after " + DurationConverter.text(patience)
@@ -101,27 +93,7 @@ public final class MoveProgress {
         } else if (left == 0 && !leaving.isEmpty()) {
             text += ", waiting for " + String.join(", ", leaving) + " to leave";
         }
-        if (animated) {
-            int filled = most == 0 ? BAR : BAR * done / most;
-            // Back to the first column, and clear the line.
-            err.print(Terminal.unwrapped("\r\u001b[K[" + "#".repeat(filled) + ".".repeat(BAR - filled) + "] " + text));
-            err.flush();
-            shown = text;
-        } else {
-            long nowNanos = System.nanoTime();
-            boolean due = shown.isEmpty() || nowNanos - shownNanos > BETWEEN_LINES.toNanos() || left == 0;
-            if (due && !text.equals(shown)) {
-                err.println(text);
-                shown = text;
-                shownNanos = nowNanos;
-            }
-        }
-    }
-
-    private void endLine() {
-        if (animated && !shown.isEmpty()) {
-            err.println();
-        }
+        bar.show(done, most, text);
     }
 
     /** How long it has taken by now. */

@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import java.util.function.Predicate;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -22,8 +23,13 @@ public final class BucketChanges {
 
     /** By the rules of the configuration and the API. */
     public static void checkName(String name) {
+        checkName("bucket", name);
+    }
+
+    /** @param kind a bucket or an index */
+    public static void checkName(String kind, String name) {
         CommandFailure.require(
-                name.matches("[A-Za-z0-9._-]{1,64}"), "bucket name '" + name + "' is not 1 to 64 of A-Z a-z 0-9 . _ -");
+                name.matches("[A-Za-z0-9._-]{1,64}"), kind + " name '" + name + "' is not 1 to 64 of A-Z a-z 0-9 . _ -");
     }
 
     public static List<Bucket> list(AdminConnection admin) {
@@ -64,6 +70,9 @@ public final class BucketChanges {
     }
 
     public static Bucket create(AdminConnection admin, Bucket bucket) {
+        if (bucket.getIndexesCount() > 0) {
+            Levels.requireIndexes(admin.topology());
+        }
         CreateBucketRequest request =
                 CreateBucketRequest.newBuilder().setBucket(bucket).build();
         return change(admin, stubs -> stubs.buckets().createBucket(request)).getBucket();
@@ -103,22 +112,31 @@ public final class BucketChanges {
     /** @return the reachable nodes that do not know the bucket with these settings at the end of the time limit, or do not answer */
     public static List<String> awaitNodes(AdminConnection admin, Bucket bucket, Duration patience)
             throws InterruptedException {
+        return awaitNodes(
+                admin,
+                admin.topology().getNodesList().stream().filter(Topology.Node::getReachable).toList(),
+                buckets -> buckets.stream()
+                        .anyMatch(known -> known.getId() == bucket.getId() && known.getSettings().equals(bucket.getSettings())),
+                patience);
+    }
+
+    /** @return those of the nodes whose buckets do not meet the condition at the end of the time limit, or that do not answer */
+    public static List<String> awaitNodes(AdminConnection admin, List<Topology.Node> nodes, Predicate<List<Bucket>> condition, Duration patience)
+            throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         List<String> late = new ArrayList<>();
-        for (Topology.Node node : admin.topology().getNodesList()) {
-            if (node.getReachable() && !learns(admin, node, bucket, giveUpAtNanos)) {
+        for (Topology.Node node : nodes) {
+            if (!learns(admin, node, condition, giveUpAtNanos)) {
                 late.add(node.getId());
             }
         }
         return late;
     }
 
-    private static boolean learns(AdminConnection admin, Topology.Node node, Bucket bucket, long giveUpAtNanos)
+    private static boolean learns(AdminConnection admin, Topology.Node node, Predicate<List<Bucket>> condition, long giveUpAtNanos)
             throws InterruptedException {
         try {
-            while (admin.callAt(node.getAdminAddress(), BucketChanges::listAt).stream()
-                    .noneMatch(known -> known.getId() == bucket.getId()
-                            && known.getSettings().equals(bucket.getSettings()))) {
+            while (!condition.test(admin.callAt(node.getAdminAddress(), BucketChanges::listAt))) {
                 if (System.nanoTime() - giveUpAtNanos >= 0) {
                     return false;
                 }

@@ -30,6 +30,9 @@ public final class Levels {
     /** The level of {@code Feature.WHOLE_BACKUPS}: the nodes count the locks of transactions. */
     private static final int WHOLE_BACKUPS = 12;
 
+    /** The level of {@code Feature.INDEXES}. */
+    private static final int INDEXES = 12;
+
     private Levels() {}
 
     /**
@@ -62,6 +65,21 @@ public final class Levels {
                     "the cluster has level " + topology.getLevel()
                             + ", and a condition on a value, a bound or a kept TTL in a transaction needs level "
                             + VALUE_CONDITIONS + "; nothing was written [NOT_BUILT]",
+                    "upgrade all nodes, and run: kvctl cluster upgrade");
+        }
+    }
+
+    public static boolean allowIndexes(Topology topology) {
+        return topology.getLevel() >= INDEXES;
+    }
+
+    /** As {@link #required}, for indexes. */
+    public static void requireIndexes(Topology topology) {
+        if (!allowIndexes(topology)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "the cluster has level " + topology.getLevel() + ", and indexes need level " + INDEXES
+                            + "; nothing was changed [NOT_BUILT]",
                     "upgrade all nodes, and run: kvctl cluster upgrade");
         }
     }

@@ -184,6 +184,8 @@ final class RpcFailure extends Exception {
             case "CONTEXT_REQUIRED" -> "read first: kvctl get KEY --context-only, then put with --context";
             case "BUCKET_NOT_FOUND" ->
                 "list the buckets with 'kvctl bucket ls', or add one with 'kvctl bucket create NAME'";
+            case "INDEX_NOT_FOUND" -> "list the indexes with 'kvctl index ls', or add one with 'kvctl index create'";
+            case "INDEX_NOT_READY" -> "see how far its build is: kvctl index ls";
             case "OVERLOADED" -> "try again after a moment";
             case "STORAGE_FULL" -> "free or add disk space on that node. Reads and deletes still work";
             case "DEADLINE" -> effect == Effect.READS ? "allow more time with --timeout" : doubt(effect);

@@ -62,7 +62,7 @@ import picocli.CommandLine.Option;
         })
 public final class DevUpCommand extends DevCommand {
     static final String BUCKET = "A bucket besides 'default': its name, which may be followed by a type and by settings"
-            + " of 'kvctl bucket set', as in prices:latest,ttl=1h,changes=1d, or by separator=/. Repeat it for more buckets.";
+            + " of 'kvctl bucket set', as in prices:latest,ttl=1h,changes=1d, by separator=/, or by indexes, as in 'users:linearizable,index=by-city partition=city'. Repeat it for more buckets.";
 
     private static final int DEFAULT_NODES = 3;
     private static final int MOST_CLUSTERS = 8;

@@ -36,12 +36,26 @@ abstract class ListingCommand extends KeyCommand {
         return keysOnly;
     }
 
-    final boolean hasLimit() {
-        return limit != Long.MAX_VALUE;
-    }
-
     final void checkLimit() {
         CommandFailure.require(limit >= 1, "--limit must be at least 1, not " + limit);
+    }
+
+    /** For a command that can count the keys instead. */
+    final void checkLimit(boolean counts) {
+        checkLimit();
+        CommandFailure.require(
+                !counts || limit == Long.MAX_VALUE,
+                "--count and --limit exclude each other; narrow a count with --start and --end");
+    }
+
+    final void printCount(long keys) {
+        if (options().json()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("count", keys);
+            printJson(json);
+        } else {
+            printLine(Long.toString(keys));
+        }
     }
 
     /** Whether each line begins with the bucket. */

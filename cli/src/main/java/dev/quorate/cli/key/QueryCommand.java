@@ -1,6 +1,5 @@
 package dev.quorate.cli.key;
 
-import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
@@ -87,10 +86,7 @@ public final class QueryCommand extends ListingCommand {
             throw new MissingParameterException(
                     spec().commandLine(), spec().positionalParameters().get(0), "Missing required parameter: 'PREFIX'");
         }
-        checkLimit();
-        CommandFailure.require(
-                !(count && hasLimit()),
-                "--count and --limit exclude each other; narrow a count with --start and --end");
+        checkLimit(count);
         QueryRequest.Builder request = QueryRequest.newBuilder()
                 .setBucket(bucket())
                 .setPrefix(prefix == null ? ByteString.EMPTY : key(prefix).bytes())
@@ -107,7 +103,7 @@ public final class QueryCommand extends ListingCommand {
         }
         QueryRequest first = request.build();
         if (count) {
-            printCount(first);
+            printCount(count(first));
             return ExitCode.OK;
         }
         try (ClusterConnection cluster = connect();
@@ -132,7 +128,7 @@ public final class QueryCommand extends ListingCommand {
         return ExitCode.OK;
     }
 
-    private void printCount(QueryRequest query) {
+    private long count(QueryRequest query) {
         AtomicLong found = new AtomicLong();
         try (ClusterConnection cluster = connect()) {
             QueryCount.addTo(
@@ -140,13 +136,7 @@ public final class QueryCommand extends ListingCommand {
                     query,
                     next -> cluster.call(Effect.READS, stubs -> stubs.kv().query(next)));
         }
-        if (options().json()) {
-            JsonObject json = new JsonObject();
-            json.addProperty("count", found.get());
-            printJson(json);
-        } else {
-            printLine(found.toString());
-        }
+        return found.get();
     }
 
     /** Those of this run, with another {@code --after}. One option sets the form of all keys, so all are in base64 if one cannot be typed. */

@@ -109,7 +109,9 @@ public final class ScanPosition implements AutoCloseable {
             }
             words.removeIf(word -> word.startsWith(OPTION + "="));
             int endOfOptions = words.indexOf("--");
-            words.addAll(endOfOptions < 0 ? words.size() : endOfOptions, List.of(OPTION, ContextToken.text(token)));
+            String text = ContextToken.text(token);
+            // The parser could take a token with a leading dash for an option.
+            words.addAll(endOfOptions < 0 ? words.size() : endOfOptions, text.startsWith("-") ? List.of(OPTION + "=" + text) : List.of(OPTION, text));
         }
         return words;
     }

@@ -30,7 +30,8 @@ record Answers(
      */
     record Answer(GetClusterResponse view, boolean ready, List<String> hintsFor) {}
 
-    record Catalog(List<String> buckets, List<User> users) {}
+    /** @param buckets by name, with the names of their indexes */
+    record Catalog(Map<String, List<String>> buckets, List<User> users) {}
 
     boolean isEmpty() {
         return byPod.isEmpty();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Decides what a running cluster lacks of the settings, buckets and users in the values. Nothing is ever dropped. Pure. */
+/** Decides what a running cluster lacks of the settings, buckets, indexes and users in the values. Nothing is ever dropped. Pure. */
 record Declarations(Installation installation, Resources resources, Answers answers) {
     List<Action> actions(boolean configured) {
         Catalog catalog = answers.catalog();
@@ -26,10 +26,7 @@ record Declarations(Installation installation, Resources resources, Answers answ
             actions.add(new InstallationAction.Configure(
                     installation.settings(), "set " + String.join(" ", installation.settings())));
         }
-        installation.buckets().stream()
-                .filter(bucket -> !catalog.buckets().contains(bucket.name()))
-                .forEach(bucket ->
-                        actions.add(new InstallationAction.CreateBucket(bucket, "create the bucket " + bucket.name())));
+        installation.buckets().forEach(bucket -> actions.addAll(missingOf(bucket, catalog)));
         installation.accounts().forEach(account -> nextFor(account, catalog).ifPresent(actions::add));
         answers.owners()
                 .forEach(owner -> answers.whyUnready(owner)
@@ -41,6 +38,17 @@ record Declarations(Installation installation, Resources resources, Answers answ
                             + " nodes"));
         }
         return actions;
+    }
+
+    private static List<Action> missingOf(Installation.NewBucket bucket, Catalog catalog) {
+        List<String> indexes = catalog.buckets().get(bucket.name());
+        if (indexes == null) {
+            return List.of(new InstallationAction.CreateBucket(bucket, "create the bucket " + bucket.name()));
+        }
+        return bucket.indexes().stream()
+                .filter(index -> !indexes.contains(index.name()))
+                .<Action>map(index -> new InstallationAction.CreateIndex(bucket.name(), index, "create the index " + index.name() + " in " + bucket.name()))
+                .toList();
     }
 
     /** A token is in its Secret before the cluster gets it, so none is lost when the controller ends in between. */

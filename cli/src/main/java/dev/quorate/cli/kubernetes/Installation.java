@@ -1,5 +1,6 @@
 package dev.quorate.cli.kubernetes;
 
+import java.util.stream.Stream;
 import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -60,7 +61,20 @@ record Installation(
     }
 
     /** @param options of {@code kvctl bucket create} */
-    record NewBucket(String name, List<String> options) {}
+    record NewBucket(String name, List<String> options, List<NewIndex> indexes) {
+        /** With the indexes, which are then ready at once. */
+        List<String> allOptions() {
+            return Stream.concat(options.stream(), indexes.stream().map(index -> "--index=" + index.name + " " + String.join(" ", index.fields))).toList();
+        }
+    }
+
+    /** @param fields such as {@code partition=city} and {@code sort=age:number} */
+    record NewIndex(String name, List<String> fields) {
+        /** Of {@code kvctl index create}. */
+        List<String> options() {
+            return fields.stream().map(field -> "--" + field).toList();
+        }
+    }
 
     /** @param hasPassword whether its Secret also gets one for the clients of a Redis gateway */
     record Account(User user, String secret, boolean hasPassword) {}
@@ -123,7 +137,7 @@ record Installation(
                 file.texts("initOptions"),
                 file.texts("settings"),
                 file.each("buckets")
-                        .map(bucket -> new NewBucket(bucket.text("name"), bucket.texts("options")))
+                        .map(Installation::bucket)
                         .toList(),
                 file.each("users").map(Installation::account).toList(),
                 new Volumes(
@@ -131,6 +145,13 @@ record Installation(
                         file.isTrue("readsNodes"),
                         file.texts("localDrivers"),
                         !file.isTrue("keepsClaims")));
+    }
+
+    private static NewBucket bucket(Fields entry) {
+        return new NewBucket(
+                entry.text("name"),
+                entry.texts("options"),
+                entry.each("indexes").map(index -> new NewIndex(index.text("name"), index.texts("fields"))).toList());
     }
 
     private static Account account(Fields entry) {

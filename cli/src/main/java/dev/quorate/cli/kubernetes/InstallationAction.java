@@ -63,6 +63,9 @@ sealed interface InstallationAction extends Action {
 
     record CreateBucket(Installation.NewBucket bucket, String words) implements OfCluster {}
 
+    /** Only begins the build, which may take hours. */
+    record CreateIndex(String bucket, Installation.NewIndex index, String words) implements OfCluster {}
+
     record CreateUser(User user, String words) implements OfCluster {}
 
     record Grant(UpdateUserRequest request, String words) implements OfCluster {}

@@ -1,5 +1,6 @@
 package dev.quorate.cli.kubernetes;
 
+import dev.quorate.proto.admin.v1.Index;
 import dev.quorate.cli.cluster.DiskRemovals;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
@@ -119,10 +120,9 @@ final class NodeCalls implements Closeable {
     }
 
     private static Catalog catalog(Stubs stubs) {
-        List<String> buckets =
-                stubs.buckets().listBuckets(ListBucketsRequest.getDefaultInstance()).getBucketsList().stream()
-                        .map(bucket -> bucket.getName())
-                        .toList();
+        Map<String, List<String>> buckets = new TreeMap<>();
+        stubs.buckets().listBuckets(ListBucketsRequest.getDefaultInstance()).getBucketsList()
+                .forEach(bucket -> buckets.put(bucket.getName(), bucket.getIndexesList().stream().map(Index::getName).toList()));
         return new Catalog(buckets, stubs.listUsers().getUsersList());
     }
 
@@ -151,7 +151,9 @@ final class NodeCalls implements Closeable {
         } else if (action instanceof InstallationAction.CreateBucket create) {
             run(
                     List.of("bucket", "create", create.bucket().name()),
-                    create.bucket().options());
+                    create.bucket().allOptions());
+        } else if (action instanceof InstallationAction.CreateIndex create) {
+            run(List.of("index", "create", create.index().name(), "--bucket=" + create.bucket(), "--no-wait"), create.index().options());
         } else if (action instanceof InstallationAction.CreateUser create) {
             change(stubs -> stubs.users()
                     .createUser(CreateUserRequest.newBuilder()

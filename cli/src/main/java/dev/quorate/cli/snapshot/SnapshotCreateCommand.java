@@ -1,5 +1,6 @@
 package dev.quorate.cli.snapshot;
 
+import dev.quorate.cli.terminal.SignalAsInterrupt;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.MetricsFile;
 import dev.quorate.cli.connect.AdminConnection;

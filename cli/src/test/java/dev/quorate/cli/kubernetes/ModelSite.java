@@ -1,5 +1,6 @@
 package dev.quorate.cli.kubernetes;
 
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -127,7 +128,7 @@ final class ModelSite implements Site {
             }
         }
         Catalog catalog = new Catalog(
-                List.copyOf(world.buckets.keySet()),
+                world.buckets.keySet().stream().collect(Collectors.toMap(name -> name, name -> List.of())),
                 Stream.ofNullable(world.user).toList());
         return new Answers(byPod, Map.of(), byPod.isEmpty() ? null : catalog);
     }

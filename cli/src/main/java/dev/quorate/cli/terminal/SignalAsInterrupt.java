@@ -1,16 +1,16 @@
-package dev.quorate.cli.snapshot;
+package dev.quorate.cli.terminal;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** While it is open, a signal that ends kvctl interrupts the thread that has opened it, and gives that thread some time to clean up. */
-final class SignalAsInterrupt implements AutoCloseable {
+public final class SignalAsInterrupt implements AutoCloseable {
     private static final long GRACE_SECONDS = 15;
 
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread hook;
 
-    SignalAsInterrupt() {
+    public SignalAsInterrupt() {
         Thread command = Thread.currentThread();
         hook = new Thread(() -> interrupt(command), "signal");
         Runtime.getRuntime().addShutdownHook(hook);
