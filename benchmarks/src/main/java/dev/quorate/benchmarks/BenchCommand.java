@@ -1,5 +1,6 @@
 package dev.quorate.benchmarks;
 
+import dev.quorate.benchmarks.features.BenchIndexesCommand;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.Surroundings;
 import dev.quorate.benchmarks.compare.BenchCassandraCommand;
@@ -105,6 +106,7 @@ import picocli.CommandLine.Option;
             BenchTypesCommand.class,
             BenchTransactionsCommand.class,
             BenchRangesCommand.class,
+            BenchIndexesCommand.class,
             BenchChangesCommand.class
         },
         footer = {

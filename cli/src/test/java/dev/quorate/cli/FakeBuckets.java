@@ -99,6 +99,7 @@ final class FakeBuckets implements AutoCloseable {
     final List<Message> requests = new CopyOnWriteArrayList<>();
 
     final Map<String, Bucket> buckets = new ConcurrentSkipListMap<>();
+    final FakeIndexes indexes = new FakeIndexes(buckets, requests);
     final FakeFeed feed = new FakeFeed();
     final FakeLocks locks = new FakeLocks(buckets, feed);
     final Map<String, User> users = new ConcurrentSkipListMap<>();
@@ -295,6 +296,7 @@ final class FakeBuckets implements AutoCloseable {
                 .setId(bucket.getId())
                 .setSeparator(bucket.getSeparator())
                 .setType(bucket.getType())
+                .setFirstVersion(bucket.getFirstVersion())
                 .setExpiresByDefault(bucket.getSettings().getExpireAfter().getSeconds() > 0));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)
@@ -315,6 +317,7 @@ final class FakeBuckets implements AutoCloseable {
         Bucket bucket = wanted.toBuilder()
                 .setId(wanted.getId() == 0 ? ids.incrementAndGet() : wanted.getId())
                 .setN(wanted.getN() == 0 ? replicas : wanted.getN())
+                .clearIndexes().addAllIndexes(indexes.ofNewBucket(wanted))
                 .setCompressed(!wanted.getDictionary().isEmpty())
                 .setSettings(DEFAULTS.toBuilder().mergeFrom(wanted.getSettings()))
                 .build();
@@ -328,6 +331,7 @@ final class FakeBuckets implements AutoCloseable {
                     if (denies) {
                         throw FakeNode.refusal(Status.Code.PERMISSION_DENIED, "RIGHT_MISSING", "backup is no admin");
                     }
+                    indexes.build();
                     return ListBucketsResponse.newBuilder()
                             .addAllBuckets(buckets.values())
                             .build();
@@ -350,6 +354,9 @@ final class FakeBuckets implements AutoCloseable {
                     buckets.put(request.getName(), changed);
                     return UpdateBucketResponse.newBuilder().setBucket(changed).build();
                 }),
+                unary(BucketServiceGrpc.getCreateIndexMethod(), indexes::create),
+                unary(BucketServiceGrpc.getRebuildIndexMethod(), indexes::rebuild),
+                unary(BucketServiceGrpc.getDropIndexMethod(), indexes::drop),
                 unary(BucketServiceGrpc.getDropBucketMethod(), request -> {
                     requests.add(request);
                     buckets.remove(request.getName());
@@ -370,6 +377,7 @@ final class FakeBuckets implements AutoCloseable {
                 }),
                 unary(KvServiceGrpc.getScanMethod(), this::scan),
                 unary(KvServiceGrpc.getQueryMethod(), this::query),
+                unary(KvServiceGrpc.getQueryIndexMethod(), indexes::query),
                 unary(KvServiceGrpc.getChangesMethod(), feed::page),
                 unary(KvServiceGrpc.getPauseTransactionsMethod(), locks::count),
                 unary(KvServiceGrpc.getHoldChangesMethod(), locks::hold),

@@ -65,7 +65,7 @@ public final class ScanPosition implements AutoCloseable {
             throw CommandFailure.usage(OPTION + " is empty", nextStep);
         }
         try {
-            return ByteString.copyFrom(Base64.getUrlDecoder().decode(text.strip()));
+            return ByteString.copyFrom(Base64.getUrlDecoder().decode(text.strip().replace('+', '-')));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, OPTION + " is not a valid token: " + e.getMessage(), nextStep, e);
         }
@@ -109,9 +109,9 @@ public final class ScanPosition implements AutoCloseable {
             }
             words.removeIf(word -> word.startsWith(OPTION + "="));
             int endOfOptions = words.indexOf("--");
-            String text = ContextToken.text(token);
             // The parser could take a token with a leading dash for an option.
-            words.addAll(endOfOptions < 0 ? words.size() : endOfOptions, text.startsWith("-") ? List.of(OPTION + "=" + text) : List.of(OPTION, text));
+            String text = ContextToken.text(token).replaceFirst("^-", "+");
+            words.addAll(endOfOptions < 0 ? words.size() : endOfOptions, List.of(OPTION, text));
         }
         return words;
     }

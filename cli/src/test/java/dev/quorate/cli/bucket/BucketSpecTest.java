@@ -1,5 +1,6 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.proto.admin.v1.Index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class BucketSpecTest {
+    @Test
+    void aLinearizableBucketTakesIndexes() {
+        Bucket bucket = BucketSpec.parseAll(List.of("users:linearizable,index=by-city partition=city sort=age:number,index=by-id sort=id")).get(0);
+
+        assertThat(bucket.getIndexesList()).extracting(Index::getName).containsExactly("by-city", "by-id");
+        assertThat(bucket.getIndexes(0).getSort(0).getPath()).isEqualTo("/age");
+        assertThatThrownBy(() -> BucketSpec.parseAll(List.of("users,index=by-id sort=id"))).hasMessageContaining("the type siblings cannot have indexes");
+        assertThatThrownBy(() -> BucketSpec.parseAll(List.of("users:linearizable,index=by-id srot=id"))).hasMessageContaining("'srot=id', which is neither");
+    }
+
     @Test
     void aNameMayHaveATypeAndSettings() {
         List<Bucket> buckets = BucketSpec.parseAll(

@@ -156,6 +156,15 @@ class InstallationControllerTest {
     }
 
     @Test
+    void aBucketGetsTheIndexThatItLacks() {
+        ModelRun run = serving(3);
+        run.world.indexes.clear();
+        run.calmSteps(2, false);
+
+        assertThat(run.world.indexes).containsExactly("by-user");
+    }
+
+    @Test
     void aDeletedSecretOfAUserIsMadeAgain() {
         ModelRun run = serving(3);
         run.world.secret = null;

@@ -78,7 +78,7 @@ final class ModelRun {
                 snapshot,
                 List.of(),
                 List.of(),
-                List.of(new Installation.NewBucket("carts", List.of(), List.of())),
+                List.of(new Installation.NewBucket("carts", List.of(), List.of(new Installation.NewIndex("by-user", List.of("partition=user"))))),
                 List.of(new Account(shop, "shop", false)),
                 new Installation.Volumes(2, true, List.of(), deletesClaims));
         controller = new InstallationController(installation, site, () -> world.now);
@@ -328,6 +328,7 @@ final class ModelRun {
         }
         assertThat(world.budget.minAvailable()).isEqualTo(world.pods.size() - 1);
         assertThat(world.buckets).containsKey("carts");
+        assertThat(world.indexes).containsExactly("by-user");
         assertThat(world.user.getRightsList()).extracting(Right::getBucket).containsExactly("carts");
         assertThat(world.user.getTokensList())
                 .extracting(TokenHash::getSha256)

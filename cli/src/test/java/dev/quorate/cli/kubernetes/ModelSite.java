@@ -128,7 +128,7 @@ final class ModelSite implements Site {
             }
         }
         Catalog catalog = new Catalog(
-                world.buckets.keySet().stream().collect(Collectors.toMap(name -> name, name -> List.of())),
+                world.buckets.keySet().stream().collect(Collectors.toMap(name -> name, name -> List.copyOf(world.indexes))),
                 Stream.ofNullable(world.user).toList());
         return new Answers(byPod, Map.of(), byPod.isEmpty() ? null : catalog);
     }
@@ -260,7 +260,11 @@ final class ModelSite implements Site {
         if (action instanceof InstallationAction.InitCluster found) {
             found(found);
         } else if (action instanceof InstallationAction.CreateBucket create) {
-            world.buckets.put(create.bucket().name(), 2);
+            if (world.buckets.put(create.bucket().name(), 2) == null) {
+                create.bucket().indexes().forEach(index -> world.indexes.add(index.name()));
+            }
+        } else if (action instanceof InstallationAction.CreateIndex create) {
+            world.indexes.add(create.index().name());
         } else if (action instanceof InstallationAction.CreateUser create) {
             world.user = create.user();
         } else if (action instanceof InstallationAction.Grant grant) {

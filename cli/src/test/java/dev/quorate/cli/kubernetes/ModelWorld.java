@@ -77,6 +77,9 @@ final class ModelWorld {
     final List<Node> nodes = new ArrayList<>();
     final Map<String, Integer> buckets = new TreeMap<>();
 
+    /** The names of those of the bucket in the values. */
+    final List<String> indexes = new ArrayList<>();
+
     final ModelWrites writes = new ModelWrites(this);
     final ModelNodes rule = new ModelNodes(this);
 

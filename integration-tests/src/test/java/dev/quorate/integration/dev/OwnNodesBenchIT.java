@@ -59,6 +59,16 @@ final class OwnNodesBenchIT {
                 .containsPattern("blocks read for a get \\| (0\\.[1-9]|1\\.)");
     }
 
+    /** A query that gives fewer than 20 keys counts as a failure. The other build is this one again. */
+    @Test
+    void indexesAreMeasuredBesideABucketWithoutOne() throws Exception {
+        String report = launch("kvctl", "bench indexes --keys=200 --departed=200 --bulk-keys=300 --rounds=1 --warm-up=1s --timeout=30s --versus=" + REPOSITORY, Map.of());
+
+        assertThat(report).contains("|in the other build|", "The second build: 300 keys in");
+        judgeRows(report, "|A put ", 3);
+        judgeRows(report, "20 keys ", 2);
+    }
+
     @Test
     void aConsumerGetsEveryPut() throws Exception {
         assertThat(bench("changes --rounds=1 --rate=50 --duration=1s --timeout=60s"))

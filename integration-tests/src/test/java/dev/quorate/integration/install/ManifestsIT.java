@@ -66,6 +66,8 @@ final class ManifestsIT {
                 "nodes.config.storage.dir=/tmp|nodes.config.storage.dir",
                 "volumes.size=20GB|volumes.size",
                 "buckets.carts.type=list|buckets.carts.type",
+                "buckets.carts.indexes.i.sort={id}|buckets.carts has indexes, so it needs the type linearizable",
+                "buckets.carts.type=linearizable,buckets.carts.indexes.i.sort={id:int}|indexes.i.sort",
                 "users.anonymous.admin=true|users.anonymous",
                 "restore.snapshot=monday|need snapshots.store",
                 "snapshots.kmsKeyId=alias/backups|need snapshots.store",
@@ -97,6 +99,13 @@ final class ManifestsIT {
                         .all())
                 .extracting(object -> String.valueOf(Manifests.at(object, "metadata/namespace")))
                 .containsOnly("\"shop\"");
+    }
+
+    @Test
+    void theControllerGetsTheIndexesOfABucket() throws Exception {
+        assertThat(succeeds(TEMPLATE + " --set 'buckets.u.type=linearizable,buckets.u.indexes.i.partition={b,a},buckets.u.indexes.i.sort={c:number}'"))
+                .contains("""
+                        [{"indexes":[{"fields":["partition=b","partition=a","sort=c:number"],"name":"i"}],"name":"u","options":["--type=linearizable"]}]""");
     }
 
     @Test

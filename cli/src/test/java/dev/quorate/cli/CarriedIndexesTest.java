@@ -1,0 +1,144 @@
+package dev.quorate.cli;
+
+import dev.quorate.proto.admin.v1.CreateBucketRequest;
+import dev.quorate.proto.admin.v1.CreateIndexRequest;
+import dev.quorate.proto.admin.v1.Index;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Each test runs for a restore and for a copy, from one cluster into another. */
+class CarriedIndexesTest {
+    enum Way {
+        RESTORE,
+        COPY
+    }
+
+    @TempDir
+    Path folder;
+
+    private FakeBuckets source;
+    private FakeBuckets target;
+
+    @BeforeEach
+    void start() throws IOException {
+        source = new FakeBuckets();
+        target = new FakeBuckets();
+        source.level = 12;
+        target.level = 12;
+        on(source, "bucket create users --type linearizable");
+        on(source, "index create by-city -b users --partition city --sort age:number");
+        source.store("users", "ann", "{}");
+        source.store("users", "bob", "{}");
+        assertThat(on(source, "backup create backup --bucket users --allow-partial-transactions").exitCode()).isZero();
+    }
+
+    @AfterEach
+    void stop() {
+        source.close();
+        target.close();
+    }
+
+    @Test
+    void aBackupHasOnlyTheDefinitionsAndAFormatThatEarlierReleasesRefuse() {
+        assertThat(folder.resolve("backup/backup.json")).content().contains("quorate.backup.v6", "by-city", "/age").doesNotContain("ready");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theIndexesFollowTheLastKeyAlsoAfterAnInterruption(Way way) {
+        target.putsLeft.set(1);
+        assertThat(carry(way, "").exitCode()).isNotZero();
+        assertThat(indexes()).isEmpty();
+        target.putsLeft.set(Integer.MAX_VALUE);
+        target.afterPut = () -> assertThat(indexes()).isEmpty();
+        target.indexes.steps.add(index -> index.setSkippedKeys(2));
+
+        Run carried = carry(way, "");
+
+        assertThat(carried.exitCode()).as(carried.err()).isZero();
+        assertThat(carried.err()).contains("created the index by-city in users: partition=city sort=age:number", "skipped 2 keys");
+        assertThat(target.values("users", "bob")).containsExactly("{}");
+        assertThat(indexes()).singleElement().matches(Index::getReady);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anObstacleThatLastsIsReported(Way way) {
+        target.indexes.lastStep = index -> index.setBuildObstacle("it waits until the key 'bob' is changed");
+
+        Run carried = carry(way, "");
+
+        assertThat(carried.exitCode()).isEqualTo(9);
+        assertThat(carried.out()).startsWith("2 keys");
+        assertThat(carried.err()).contains("stands still: it waits until the key 'bob' is changed", "the build goes on");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anIndexWithOtherFieldsStays(Way way) {
+        target.putsLeft.set(0);
+        carry(way, "");
+        target.putsLeft.set(Integer.MAX_VALUE);
+        on(target, "index create by-city -b users --partition town");
+
+        Run carried = carry(way, "");
+
+        assertThat(carried.exitCode()).as(carried.err()).isZero();
+        assertThat(carried.err()).contains("keeps partition=town, and the original has partition=city");
+        assertThat(target.received(CreateIndexRequest.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLowerLevelGetsTheKeysOnlyOnRequest(Way way) {
+        target.level = 11;
+
+        assertThat(carry(way, "").err()).contains("nothing was written", "--no-indexes");
+        assertThat(target.requests).isEmpty();
+
+        assertThat(carry(way, " --no-indexes").exitCode()).isZero();
+        assertThat(indexes()).isEmpty();
+    }
+
+    @Test
+    void anUndeleteAddsNoIndex() {
+        on(target, "bucket create users --type linearizable");
+
+        assertThat(carry(Way.COPY, " --undelete").exitCode()).isZero();
+
+        assertThat(indexes()).isEmpty();
+    }
+
+    @Test
+    void aCopyByAUserWhoCannotReadTheIndexesSaysSo() {
+        source.denies = true;
+
+        Run copied = carry(Way.COPY, "");
+
+        assertThat(copied.exitCode()).isZero();
+        assertThat(copied.err()).contains("warning: no indexes are copied");
+    }
+
+    private List<Index> indexes() {
+        return target.buckets.get("users").getIndexesList();
+    }
+
+    private Run carry(Way way, String options) {
+        return way == Way.RESTORE
+                ? on(target, "backup restore backup --retries 0" + options)
+                : on(source, "bucket copy users users --retries 0 --to-endpoints " + target.endpoint() + options);
+    }
+
+    private Run on(FakeBuckets cluster, String line) {
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "XDG_STATE_HOME", folder.resolve("state").toString()), "", line.split(" "));
+    }
+}
