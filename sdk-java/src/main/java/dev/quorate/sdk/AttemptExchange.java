@@ -54,7 +54,7 @@ final class AttemptExchange extends Exchange {
 
     @Override
     protected boolean isShortQuery() {
-        return call instanceof QueryCall query && query.isShort();
+        return call.isShortQuery();
     }
 
     @Override

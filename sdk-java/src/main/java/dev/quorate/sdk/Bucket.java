@@ -659,6 +659,11 @@ public final class Bucket<T> {
         return new Partition<>(engine, shape, this, requireNonNull(name, "name"));
     }
 
+    /** The handle for an index of this bucket, as {@code kvctl index create} has named it. Sends nothing. */
+    public Index<T> index(String name) {
+        return new Index<>(engine, shape, requireNonNull(name, "name"));
+    }
+
     /**
      * The keys of one partition key in the order of their sort keys; see {@link Query}. Sends nothing until the first key is asked for. The bucket needs a
      * separator: {@code kvctl bucket create NAME --separator /}.

@@ -151,10 +151,15 @@ abstract class Call<A> implements Runnable {
         return 1;
     }
 
+    /** Whether it is a page that a stream may carry. */
+    boolean isShortQuery() {
+        return false;
+    }
+
     /** As of the last {@link #locate}. */
     CallKind callKind() {
         return switch (kind()) {
-            case GET, QUERY, TRANSACT_GET -> CallKind.READ;
+            case GET, QUERY, QUERY_INDEX, TRANSACT_GET -> CallKind.READ;
             case TRANSACT_WRITE -> CallKind.TRANSACTION;
             case SCAN, CHANGES -> CallKind.LONG_READ;
             case PUT, DELETE, INCREMENT, UPDATE_SET -> CallKind.ofWrite(type());
@@ -381,7 +386,7 @@ abstract class Call<A> implements Runnable {
 
     RequestListener.Operation operation() {
         return switch (kind()) {
-            case GET, QUERY, TRANSACT_GET -> RequestListener.Operation.GET;
+            case GET, QUERY, QUERY_INDEX, TRANSACT_GET -> RequestListener.Operation.GET;
             case PUT, INCREMENT, UPDATE_SET, TRANSACT_WRITE -> RequestListener.Operation.PUT;
             case DELETE -> RequestListener.Operation.DELETE;
             // A new constant would break the exhaustive switches in existing listeners.

@@ -4,6 +4,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -16,6 +17,15 @@ final class EntryFields {
             .withZone(ZoneOffset.UTC);
 
     private EntryFields() {}
+
+    static Map<String, Object> ofPage(List<Map<String, Object>> entries, @Nullable String cursor) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("entries", entries);
+        if (cursor != null) {
+            fields.put("cursor", cursor);
+        }
+        return fields;
+    }
 
     static Map<String, Object> of(EntryKey key, @Nullable Versioned<?> state) {
         return of(

@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Partition<T> {
-    private static final int DEFAULT_PAGE_LIMIT = 100;
-
     private final Engine engine;
     private final ValueShape<T> shape;
     private final Bucket<T> bucket;
@@ -160,7 +158,7 @@ public final class Partition<T> {
      * @throws QuorateException with {@code REQUEST_INVALID} if the cursor is damaged, or belongs to another bucket, partition key or direction
      */
     public PartitionPage<T> page(PartitionOptions options, @Nullable String cursor) {
-        int limit = pageLimit(options);
+        int limit = requireNonNull(options, "options").pageLimit();
         PartitionKeys found = keys.await(options.timeout());
         return pageOf(
                 found,
@@ -275,7 +273,7 @@ public final class Partition<T> {
     }
 
     public CompletableFuture<PartitionPage<T>> pageAsync(PartitionOptions options, @Nullable String cursor) {
-        int limit = pageLimit(options);
+        int limit = requireNonNull(options, "options").pageLimit();
         return keys.then(
                 options.timeout(),
                 found -> pageQuery(found, options, limit, cursor)
@@ -334,18 +332,6 @@ public final class Partition<T> {
     private byte[] key(SortKey sortKey, WriteOptions options) {
         requireNonNull(sortKey, "sortKey");
         return keys.await(requireNonNull(options, "options").timeout()).key(sortKey);
-    }
-
-    private static int pageLimit(PartitionOptions options) {
-        long limit = requireNonNull(options, "options").limit();
-        if (limit == QueryOptions.NO_LIMIT) {
-            return DEFAULT_PAGE_LIMIT;
-        }
-        if (limit > Options.LARGEST_PAGE) {
-            throw PartitionKeys.invalid(
-                    "the limit of a page is 1 to " + Options.LARGEST_PAGE + ", not " + limit + "; use query for more");
-        }
-        return (int) limit;
     }
 
     /** The entry beyond the limit shows whether there is a next page. */

@@ -98,6 +98,10 @@ public final class PartitionOptions {
         return query.limit();
     }
 
+    int pageLimit() {
+        return query.pageLimit();
+    }
+
     boolean reverse() {
         return query.reverse();
     }

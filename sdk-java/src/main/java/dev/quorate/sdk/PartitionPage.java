@@ -3,7 +3,6 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +21,6 @@ public record PartitionPage<T>(
     /** The entries and the cursor, if there is one, for any JSON library. Jackson calls this by itself. */
     @JsonValue
     public Map<String, Object> toMap() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("entries", entries.stream().map(PartitionEntry::toMap).toList());
-        if (cursor != null) {
-            fields.put("cursor", cursor);
-        }
-        return fields;
+        return EntryFields.ofPage(entries.stream().map(PartitionEntry::toMap).toList(), cursor);
     }
 }

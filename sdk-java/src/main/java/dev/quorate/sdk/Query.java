@@ -1,7 +1,6 @@
 package dev.quorate.sdk;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import java.util.ArrayList;
@@ -29,11 +28,16 @@ import org.jspecify.annotations.Nullable;
  * is nothing to close.
  */
 public final class Query<T> implements Iterable<ScanEntry<T>> {
+    /** Makes the call for one page, or throws a {@link QuorateException}. */
+    interface PageCalls {
+        Call<QueryResponse> behind(ByteString after, long wanted, long startNanos, long deadlineNanos);
+    }
+
     private final Engine engine;
     private final Waiting waiting;
     private final ValueShape<T> shape;
-    private final ByteString prefix;
     private final QueryOptions options;
+    private final PageCalls calls;
 
     private Iterator<ScanResponse.Entry> page = Collections.emptyIterator();
     private int separator;
@@ -41,17 +45,28 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
     /** How many keys the limit leaves to later pages. */
     private long wanted;
 
-    /** The key behind which the next page begins; empty for the start of the range, and null after the last page. */
+    /** The key or the token behind which the next page begins; empty for the start of the range, and null after the last page. */
     private @Nullable ByteString after;
+
+    private ByteString rest = ByteString.EMPTY;
 
     /** Whether a loop has reached the end. */
     private boolean ended;
 
     Query(Engine engine, ValueShape<T> shape, ByteString prefix, QueryOptions options) {
+        this(
+                engine,
+                shape,
+                options,
+                (after, wanted, startNanos, deadlineNanos) -> new QueryCall(
+                        engine, options.request(shape.bucket(), prefix, after, wanted), startNanos, deadlineNanos));
+    }
+
+    Query(Engine engine, ValueShape<T> shape, QueryOptions options, PageCalls calls) {
         this.engine = engine;
         this.waiting = new Waiting(engine);
         this.shape = shape;
-        this.prefix = prefix;
+        this.calls = calls;
         this.options = options;
         this.wanted = options.limit();
         this.after = options.after();
@@ -97,9 +112,18 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
     }
 
     CompletableFuture<List<ScanEntry<T>>> collect() {
+        return collect(Function.identity());
+    }
+
+    <A> CompletableFuture<A> collect(Function<List<ScanEntry<T>>, A> answer) {
         requireLimit(wanted);
         List<ScanEntry<T>> entries = new ArrayList<>();
-        return forEachEntry(entries::add, () -> Collections.unmodifiableList(entries));
+        return forEachEntry(entries::add, () -> answer.apply(Collections.unmodifiableList(entries)));
+    }
+
+    /** Where the range goes on behind the last page, also if the limit is reached; empty at its end. */
+    ByteString rest() {
+        return rest;
     }
 
     /** For {@link QueryOptions#counting}. */
@@ -169,16 +193,15 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
     }
 
     private CompletableFuture<QueryResponse> read(ByteString behind, boolean mayBlock) {
-        QueryRequest request = options.request(shape.bucket(), prefix, behind, wanted);
+        long nowNanos = engine.nanos();
+        Call<QueryResponse> call;
         try {
-            Sizes.checkQuery(request);
+            call = calls.behind(behind, wanted, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
         } catch (QuorateException tooLarge) {
             return CompletableFuture.failedFuture(tooLarge);
         }
-        long nowNanos = engine.nanos();
-        QueryCall call = new QueryCall(engine, request, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
         call.demand = shape.demand();
-        engine.submit(call, request.getSerializedSize(), mayBlock);
+        engine.submit(call, call.requestBytes(), mayBlock);
         return call.result;
     }
 
@@ -186,7 +209,8 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
         separator = EntryKey.separatorIn(engine.ring(), shape.bucket());
         page = response.getEntriesList().iterator();
         wanted -= response.getCount() + response.getEntriesCount();
-        after = wanted <= 0 || response.getResumeAfter().isEmpty() ? null : response.getResumeAfter();
+        rest = response.getResumeAfter();
+        after = wanted <= 0 || rest.isEmpty() ? null : rest;
     }
 
     private ScanEntry<T> give(ScanResponse.Entry entry) {

@@ -14,8 +14,10 @@ final class QueryCall extends Call<QueryResponse> {
 
     private final QueryRequest request;
 
+    /** @throws QuorateException if no node would take so large a request */
     QueryCall(Engine engine, QueryRequest request, long startNanos, long deadlineNanos) {
         super(engine, request.getBucket(), request.getPrefix().toByteArray(), false, startNanos, deadlineNanos);
+        Sizes.checkQuery(request);
         this.request = request;
     }
 
@@ -24,8 +26,18 @@ final class QueryCall extends Call<QueryResponse> {
         return RequestKind.QUERY;
     }
 
-    boolean isShort() {
-        return !request.getCountOnly() && request.getLimit() > 0 && request.getLimit() <= MAX_STREAMED_KEYS;
+    @Override
+    boolean isShortQuery() {
+        return isShort(request.getCountOnly(), request.getLimit());
+    }
+
+    static boolean isShort(boolean countOnly, int limit) {
+        return !countOnly && limit > 0 && limit <= MAX_STREAMED_KEYS;
+    }
+
+    @Override
+    int requestBytes() {
+        return request.getSerializedSize();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueryOptions {
     static final long NO_LIMIT = Long.MAX_VALUE;
+    private static final int DEFAULT_PAGE_LIMIT = 100;
 
     /** All keys from the lowest, with their values, at the bucket's R. */
     public static final QueryOptions DEFAULT = new QueryOptions(
@@ -117,6 +119,28 @@ public final class QueryOptions {
                 .setAfter(after)
                 .setLimit((int) Math.min(wanted, request.getLimit()))
                 .build();
+    }
+
+    /** @param token replaces the position of the first page; empty for that page */
+    QueryIndexRequest request(QueryIndexRequest range, ByteString token, long wanted) {
+        QueryIndexRequest.Builder page = range.toBuilder()
+                .setReverse(request.getReverse())
+                .setKeysOnly(request.getKeysOnly())
+                .setCountOnly(request.getCountOnly())
+                .setLimit((int) Math.min(wanted, request.getLimit()));
+        return (token.isEmpty() ? page : page.setPageToken(token)).build();
+    }
+
+    /** The limit, for the method {@code page} of a handle. */
+    int pageLimit() {
+        if (limit == NO_LIMIT) {
+            return DEFAULT_PAGE_LIMIT;
+        }
+        if (limit > Options.LARGEST_PAGE) {
+            throw PartitionKeys.invalid(
+                    "the limit of a page is 1 to " + Options.LARGEST_PAGE + ", not " + limit + "; use query for more");
+        }
+        return (int) limit;
     }
 
     ByteString after() {

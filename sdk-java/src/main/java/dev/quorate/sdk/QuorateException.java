@@ -94,7 +94,11 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
         /** The feed no longer has all changes after this cursor. Rebuild your copy with a new watch of the existing keys. Written: no. Retry: no. */
         CURSOR_EXPIRED,
         /** The bucket has no change feed; {@code kvctl bucket set NAME --changes 3d} turns it on. Written: no. Retry: no. */
-        CHANGES_OFF
+        CHANGES_OFF,
+        /** The bucket has no index of this name; {@code kvctl index ls} lists them. Written: no. Retry: no. */
+        INDEX_NOT_FOUND,
+        /** The index is being built, and answers queries once that has ended. Written: no. Retry: no. */
+        INDEX_NOT_READY
     }
 
     /**

@@ -35,7 +35,7 @@ public interface RequestListener {
 
     /** What the call does. */
     enum Operation {
-        /** Also one page of a query, whose prefix is the key. */
+        /** Also one page of a query, whose prefix is the key. For an index, the key is its name and the operands, as in "by-city Oslo". */
         GET,
         /** Also an increment, or a change of a set. */
         PUT,

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One key that a {@link Scan} or a {@link Query} has found. Thread-safe. */
+/** One key that a {@link Scan}, a {@link Query} or an {@link Index} has found. Thread-safe. */
 public final class ScanEntry<T> {
     private final EntryKey key;
     private final @Nullable Versioned<T> versioned;
@@ -50,6 +50,11 @@ public final class ScanEntry<T> {
     /** The number or the text under which the key was put. Empty if the bucket has no separator. */
     public Optional<SortKey> sortKey() {
         return key.sortKey();
+    }
+
+    /** Short for {@code versioned().value()}. */
+    public T value() {
+        return versioned().value();
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.util.List;
@@ -49,6 +50,11 @@ final class Sizes {
         check("start", query.getStart().size(), KEY_BYTES, Reason.KEY_TOO_LARGE);
         check("end", query.getEnd().size(), KEY_BYTES, Reason.KEY_TOO_LARGE);
         check("key in after", query.getAfter().size(), KEY_BYTES, Reason.KEY_TOO_LARGE);
+    }
+
+    /** The operands come from one value, and the position has another. */
+    static void checkIndexQuery(QueryIndexRequest query) {
+        check("query", query.getSerializedSize(), 2 * VALUE_BYTES, Reason.VALUE_TOO_LARGE);
     }
 
     static void checkWrite(byte[] key, int valueBytes, @Nullable Context context) {

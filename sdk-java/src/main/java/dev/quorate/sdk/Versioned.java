@@ -148,6 +148,14 @@ public final class Versioned<T> {
         return new Sibling<>(value, "", Instant.EPOCH);
     }
 
+    /** As the node has sent it. */
+    byte[] firstStoredValue() {
+        if (stored.isEmpty()) {
+            throw new IllegalStateException("no node has sent a value for this entry; give its key and its JSON");
+        }
+        return stored.get(0).getValue().toByteArray();
+    }
+
     /** The same knowledge with another value, to be put. */
     public Versioned<T> with(T value) {
         requireNonNull(value, "value");

@@ -48,6 +48,8 @@ final class Failures {
                     WRONG_BUCKET_TYPE,
                     CURSOR_EXPIRED,
                     CHANGES_OFF,
+                    INDEX_NOT_FOUND,
+                    INDEX_NOT_READY,
                     REQUEST_INVALID -> Status.BAD_REQUEST;
             case TOKEN_UNKNOWN, RIGHT_MISSING -> Status.FORBIDDEN;
             case RECORD_CORRUPT, CODEC_FAILED -> Status.UNEXPECTED_STATE;

@@ -142,6 +142,8 @@ public final class RetryPolicy {
                     "WRONG_BUCKET_TYPE",
                     "CURSOR_EXPIRED",
                     "CHANGES_OFF",
+                    "INDEX_NOT_FOUND",
+                    "INDEX_NOT_READY",
                     "TOKEN_UNKNOWN",
                     "RIGHT_MISSING" -> true;
             default -> false;

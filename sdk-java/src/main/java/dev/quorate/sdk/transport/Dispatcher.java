@@ -257,6 +257,7 @@ final class Dispatcher {
             case TRANSACT_WRITE -> exchange.committed(connection, outcome.getTransactWrite());
             case TRANSACT_GET -> exchange.gotAtomically(connection, outcome.getTransactGet());
             case QUERY -> exchange.queried(connection, outcome.getQuery());
+            case QUERY_INDEX -> exchange.queried(connection, outcome.getQueryIndex());
             case ERROR ->
                 exchange.failed(
                         connection,

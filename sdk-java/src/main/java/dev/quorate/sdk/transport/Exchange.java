@@ -6,6 +6,7 @@ import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.TransactGetResponse;
@@ -30,6 +31,7 @@ public abstract class Exchange {
         UPDATE_SET,
         CHANGES,
         QUERY,
+        QUERY_INDEX,
         TRANSACT_WRITE,
         TRANSACT_GET;
 
@@ -43,7 +45,7 @@ public abstract class Exchange {
         }
 
         boolean isPage() {
-            return this == QUERY || this == SCAN || this == CHANGES;
+            return this == QUERY || this == QUERY_INDEX || this == SCAN || this == CHANGES;
         }
     }
 
@@ -118,6 +120,17 @@ public abstract class Exchange {
     protected abstract void changed(NodeConnection from, ChangesResponse response);
 
     protected abstract void queried(NodeConnection from, QueryResponse response);
+
+    /** The pages of an index are read like those of any query, with the token as the place to resume after. */
+    final void queried(NodeConnection from, QueryIndexResponse response) {
+        queried(
+                from,
+                QueryResponse.newBuilder()
+                        .addAllEntries(response.getEntriesList())
+                        .setResumeAfter(response.getNextPageToken())
+                        .setCount(response.getCount())
+                        .build());
+    }
 
     protected abstract void committed(NodeConnection from, TransactWriteResponse response);
 

@@ -9,6 +9,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.TransactGetRequest;
 import dev.quorate.proto.kv.v1.TransactWriteRequest;
@@ -215,6 +216,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             case TRANSACT_WRITE -> operation.setTransactWrite((TransactWriteRequest) request);
             case TRANSACT_GET -> operation.setTransactGet((TransactGetRequest) request);
             case QUERY -> operation.setQuery((QueryRequest) request);
+            case QUERY_INDEX -> operation.setQueryIndex((QueryIndexRequest) request);
             case SCAN, CHANGES ->
                 throw new IllegalStateException("a " + exchange.kind() + " is no operation of a pipeline");
         }

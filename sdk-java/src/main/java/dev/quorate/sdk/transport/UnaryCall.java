@@ -11,6 +11,8 @@ import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
@@ -67,6 +69,8 @@ final class UnaryCall {
                 start(channel, KvServiceGrpc.getChangesMethod(), (ChangesRequest) exchange.request(), nowNanos);
             case SCAN -> start(channel, KvServiceGrpc.getScanMethod(), (ScanRequest) exchange.request(), nowNanos);
             case QUERY -> start(channel, KvServiceGrpc.getQueryMethod(), (QueryRequest) exchange.request(), nowNanos);
+            case QUERY_INDEX ->
+                start(channel, KvServiceGrpc.getQueryIndexMethod(), (QueryIndexRequest) exchange.request(), nowNanos);
             case TRANSACT_WRITE ->
                 start(
                         channel,
@@ -137,6 +141,7 @@ final class UnaryCall {
             case CHANGES -> exchange.changed(connection, (ChangesResponse) response);
             case SCAN -> exchange.scanned(connection, (ScanResponse) response);
             case QUERY -> exchange.queried(connection, (QueryResponse) response);
+            case QUERY_INDEX -> exchange.queried(connection, (QueryIndexResponse) response);
             case TRANSACT_WRITE -> exchange.committed(connection, (TransactWriteResponse) response);
             case TRANSACT_GET -> exchange.gotAtomically(connection, (TransactGetResponse) response);
         }

@@ -20,6 +20,8 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.Report;
@@ -114,6 +116,7 @@ final class FakeNode {
     final Collection<PipelineRequest.Operation> operations = new ConcurrentLinkedQueue<>();
     final Collection<ScanRequest> scans = new ConcurrentLinkedQueue<>();
     final Collection<QueryRequest> queries = new ConcurrentLinkedQueue<>();
+    final Collection<QueryIndexRequest> indexQueries = new ConcurrentLinkedQueue<>();
     final Collection<TransactWriteRequest> commits = new ConcurrentLinkedQueue<>();
     /** Transactions and atomic reads that came as calls of their own. */
     final AtomicInteger unaryTransactions = new AtomicInteger();
@@ -435,6 +438,27 @@ final class FakeNode {
                 .build();
     }
 
+    private Received noteIndexQuery(QueryIndexRequest request) {
+        indexQueries.add(request);
+        return new Received(
+                "index query", request.getPageToken().toStringUtf8(), ByteString.EMPTY, ByteString.EMPTY, 0, false);
+    }
+
+    /** The index lists the keys that begin with its first operand, and its token is the last key. */
+    private QueryIndexResponse indexPage(QueryIndexRequest request) {
+        QueryResponse page = store.page(QueryRequest.newBuilder()
+                .setBucket(request.getBucket())
+                .setPrefix(request.getEqual(0))
+                .setAfter(request.hasAfter() ? request.getAfter().getKey() : request.getPageToken())
+                .setLimit(request.getLimit())
+                .build());
+        QueryIndexResponse.Builder answer = QueryIndexResponse.newBuilder().setNextPageToken(page.getResumeAfter());
+        return (request.getCountOnly()
+                        ? answer.setCount(page.getEntriesCount())
+                        : answer.addAllEntries(page.getEntriesList()))
+                .build();
+    }
+
     private QueryResponse withFittingSiblings(QueryResponse whole) {
         QueryResponse.Builder page = whole.toBuilder();
         for (ScanResponse.Entry.Builder entry : page.getEntriesBuilderList()) {
@@ -566,6 +590,7 @@ final class FakeNode {
                         operation.getIncrement().getOptions());
             case QUERY ->
                 received("query", operation.getQuery().getAfter(), ByteString.EMPTY, WriteOptions.getDefaultInstance());
+            case QUERY_INDEX -> noteIndexQuery(operation.getQueryIndex());
             case TRANSACT_WRITE -> noteCommit(operation.getTransactWrite());
             case TRANSACT_GET ->
                 received(
@@ -605,6 +630,7 @@ final class FakeNode {
             case INCREMENT ->
                 outcome.getIncrementBuilder().setValue(operation.getIncrement().getAmount());
             case QUERY -> outcome.setQuery(withFittingSiblings(store.page(operation.getQuery())));
+            case QUERY_INDEX -> outcome.setQueryIndex(indexPage(operation.getQueryIndex()));
             case TRANSACT_WRITE -> outcome.setTransactWrite(resultsOf(operation.getTransactWrite()));
             case TRANSACT_GET -> {
                 for (TransactGetRequest.Item item : operation.getTransactGet().getItemsList()) {
@@ -830,6 +856,16 @@ final class FakeNode {
         @Override
         public void changes(ChangesRequest request, StreamObserver<ChangesResponse> response) {
             feed.accept(request, response);
+        }
+
+        @Override
+        public void queryIndex(QueryIndexRequest request, StreamObserver<QueryIndexResponse> response) {
+            if (reaction.apply(noteIndexQuery(request)) instanceof Reaction.Refuse refusal) {
+                response.onError(StatusProto.toStatusException(refusal.status()));
+            } else {
+                response.onNext(indexPage(request));
+                response.onCompleted();
+            }
         }
 
         @Override

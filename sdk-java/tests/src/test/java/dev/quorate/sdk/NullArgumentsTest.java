@@ -60,6 +60,8 @@ class NullArgumentsTest {
                         client.bucket("default", Codec.utf8()).partition("p"),
                         PartitionOptions.DEFAULT.withLimit(1),
                         SortKey.of(1),
+                        client.bucket("default", Codec.utf8()).index("i"),
+                        IndexOptions.DEFAULT.withLimit(1),
                         client.transaction(),
                         client.transact(scope -> scope),
                         ActionOptions.DEFAULT,
