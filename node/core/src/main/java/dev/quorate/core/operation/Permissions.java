@@ -34,6 +34,11 @@ public final class Permissions {
         return user.mayRead(query.bucket(), query.prefix());
     }
 
+    /** Page tokens show fields of keys that the query does not return, so a right to a prefix is not enough. */
+    public static boolean allow(User user, ClientIndexQuery query) {
+        return user.mayRead(query.bucket(), Bytes.EMPTY);
+    }
+
     public static boolean allow(User user, ClientChanges changes) {
         return user.mayRead(changes.bucket(), changes.prefix());
     }

@@ -1,5 +1,6 @@
 package dev.quorate.server.access;
 
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientPause;
@@ -127,6 +128,14 @@ public final class Credential {
     public @Nullable Denial objectionTo(ClientQuery query) {
         User known = user();
         return known != null && Permissions.allow(known, query) ? null : denial("query", false, query.bucket());
+    }
+
+    public @Nullable Denial objectionTo(ClientIndexQuery query) {
+        User known = user();
+        if (known != null && Permissions.allow(known, query)) {
+            return null;
+        }
+        return access.counted(known == null ? ifUnknown : Denial.noWholeBucket(known, query.bucket()));
     }
 
     public @Nullable Denial objectionTo(ClientChanges changes) {

@@ -73,6 +73,16 @@ public record Denial(String user, String words, Map<String, String> details) {
         return of(user, action, kind + " " + bucket, "--" + kind + " " + (all ? "'*'" : bucket));
     }
 
+    /** For a query of an index. */
+    static Denial noWholeBucket(User user, String asked) {
+        Denial denial = noKeys(user, "read", false, asked);
+        return new Denial(
+                denial.user,
+                "An index lists keys of any prefix, so its query needs the right to read the whole bucket. "
+                        + denial.words,
+                denial.details);
+    }
+
     private static Denial of(User user, String action, String right, String option) {
         String name = user.name();
         String words = name.equals(User.ANONYMOUS)

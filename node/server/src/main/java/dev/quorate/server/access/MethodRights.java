@@ -47,6 +47,7 @@ public final class MethodRights {
                 "Pipeline",
                 "Scan",
                 "Query",
+"QueryIndex",
                 "Changes",
                 "TransactWrite",
                 "TransactGet",
@@ -58,6 +59,7 @@ public final class MethodRights {
         admin("AutoscaleService", Need.AUDITED, "UpdateAutoscale");
         admin("BucketService", Need.ADMIN, "ListBuckets");
         admin("BucketService", Need.AUDITED, "CreateBucket", "UpdateBucket", "DropBucket");
+        admin("BucketService", Need.AUDITED, "CreateIndex", "RebuildIndex", "DropIndex");
         admin("ClusterService", Need.ADMIN, "GetCluster", "GetRing", "GetPlan", "ListTransfers", "CheckDiskRemoval");
         admin("ClusterService", Need.AUDITED, "StageChange", "CommitPlan", "ClearPlan", "SplitSlots");
         admin("ClusterService", Need.AUDITED, "PauseTransfers", "ResumeTransfers", "LimitTransfers", "CancelMoves");

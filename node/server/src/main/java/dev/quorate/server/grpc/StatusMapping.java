@@ -324,6 +324,10 @@ public final class StatusMapping {
                 new Form(
                         Code.NOT_FOUND,
                         "There is no such bucket" + why + ". Nothing was changed: see 'kvctl bucket ls'.");
+            case INDEX_UNKNOWN ->
+                new Form(
+                        Code.NOT_FOUND,
+                        noSuchIndex(d) + ". Nothing was changed: see '" + listIndexes(d) + "'.");
             case BUCKET_REFUSED ->
                 refused("No bucket was changed: " + rejection.details().getOrDefault("because", "see 'kvctl bucket ls'")
                         + ".");
@@ -406,6 +410,7 @@ public final class StatusMapping {
                     USER_REFUSED,
                     SETTINGS_REFUSED -> "CHANGE_REFUSED";
             case BUCKET_UNKNOWN -> "BUCKET_NOT_FOUND";
+            case INDEX_UNKNOWN -> "INDEX_NOT_FOUND";
             case RELEASE_TOO_OLD -> "CLUSTER_MISMATCH";
             case ADDRESS_IN_USE -> "JOIN_REFUSED";
         };
@@ -528,6 +533,15 @@ public final class StatusMapping {
                                         ? "none in which the user has a right"
                                         : d.or("buckets", ""))
                                 + ".");
+            case INDEX_NOT_FOUND ->
+                new Form(
+                        Code.NOT_FOUND,
+                        noSuchIndex(d) + "." + d.in(" It has these indexes: ", "indexes", ".")
+                                + " Nothing was read: correct the name, or add the index with 'kvctl index create'.");
+            case INDEX_NOT_READY ->
+                refused("The index " + d.or("index", "") + d.in(" of the bucket ", "bucket", "")
+                        + " is being built, so a query could miss keys. Nothing was read: try again when '"
+                        + listIndexes(d) + "' shows it as ready.");
             case KEY_EMPTY -> invalid("key", "The key is empty; keys have 1 to 2048 bytes.");
             case KEY_TOO_LARGE ->
                 invalid(
@@ -618,6 +632,14 @@ public final class StatusMapping {
                         "The deadline passed" + d.in(" while waiting for ", "node", "") + d.in(": ", "cause", "") + ". "
                                 + advice.afterDeadline());
         };
+    }
+
+    private static String noSuchIndex(Details d) {
+        return "The bucket" + d.in(" ", "bucket", "") + " has no index " + d.or("index", "of this name");
+    }
+
+    private static String listIndexes(Details d) {
+        return "kvctl index ls" + d.in(" --bucket ", "bucket", "");
     }
 
     /** A node or link that holds the collection up here does so on every node, so it may be the cause of another node's full disk too. */

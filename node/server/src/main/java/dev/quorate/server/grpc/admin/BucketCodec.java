@@ -1,5 +1,8 @@
 package dev.quorate.server.grpc.admin;
 
+import dev.quorate.core.ring.BucketIndexes;
+import dev.quorate.core.peer.BuildProgress;
+import java.util.List;
 import com.google.protobuf.Duration;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
@@ -44,7 +47,8 @@ final class BucketCodec {
                 0,
                 false,
                 ChangeFeed.OFF,
-                ProtoValues.copyOf(message.getSeparator()));
+                ProtoValues.copyOf(message.getSeparator()),
+ BucketIndexes.of(message.getIndexesList().stream().map(IndexMessages::definition).toList()));
         return changed(defaults, message.getSettings());
     }
 
@@ -80,10 +84,11 @@ final class BucketCodec {
                 bucket.shareGroup(),
                 settings.hasLocal() ? settings.getLocal() : bucket.local(),
                 settings.hasChanges() ? ChangeFeed.of(seconds("changes", settings.getChanges())) : bucket.feed(),
-                bucket.separator());
+                bucket.separator(), bucket.indexes());
     }
 
-    static dev.quorate.proto.admin.v1.Bucket message(Bucket bucket) {
+    /** @param builds see {@link IndexMessages#message} */
+    static dev.quorate.proto.admin.v1.Bucket message(Bucket bucket, List<BuildProgress> builds) {
         BucketSettings.Builder settings = BucketSettings.newBuilder()
                 .setR(bucket.r())
                 .setW(bucket.w())
@@ -112,10 +117,11 @@ final class BucketCodec {
         if (bucket.longestLifeSeconds() != 0) {
             message.setLongestLife(Duration.newBuilder().setSeconds(bucket.longestLifeSeconds()));
         }
+        bucket.indexes().all().forEach(index -> message.addIndexes(IndexMessages.message(index, builds)));
         return message.build();
     }
 
-    private static BucketType type(dev.quorate.proto.kv.v1.BucketType type) {
+    static BucketType type(dev.quorate.proto.kv.v1.BucketType type) {
         return switch (type) {
             case BUCKET_TYPE_UNSPECIFIED, BUCKET_TYPE_SIBLINGS -> BucketType.SIBLINGS;
             case BUCKET_TYPE_LATEST -> BucketType.LATEST;
@@ -126,8 +132,8 @@ final class BucketCodec {
         };
     }
 
-    static dev.quorate.proto.admin.v1.Bucket withDictionary(Bucket bucket) {
-        return message(bucket).toBuilder()
+    static dev.quorate.proto.admin.v1.Bucket withDictionary(Bucket bucket, List<BuildProgress> builds) {
+        return message(bucket, builds).toBuilder()
                 .setDictionary(ProtoValues.wrap(bucket.dictionary()))
                 .build();
     }
@@ -159,7 +165,7 @@ final class BucketCodec {
         return (int) life.getSeconds() + Integer.signum(life.getNanos());
     }
 
-    private static IllegalArgumentException unknown(String field) {
+    static IllegalArgumentException unknown(String field) {
         return new IllegalArgumentException(field + " has a value that this release does not know");
     }
 }

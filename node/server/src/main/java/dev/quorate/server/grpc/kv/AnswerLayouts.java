@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.kv;
 
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
@@ -73,6 +75,12 @@ final class AnswerLayouts {
         entries(out, QueryResponse.ENTRIES_FIELD_NUMBER, answer.keys());
         out.bytes(QueryResponse.RESUME_AFTER_FIELD_NUMBER, answer.resumeAfter());
         out.int64(QueryResponse.COUNT_FIELD_NUMBER, answer.count());
+    }
+
+    static void queryIndex(FieldWriter out, ClientIndexQuery.IndexAnswer answer) {
+        entries(out, QueryIndexResponse.ENTRIES_FIELD_NUMBER, answer.keys());
+        out.bytes(QueryIndexResponse.NEXT_PAGE_TOKEN_FIELD_NUMBER, answer.nextPageToken());
+        out.int64(QueryIndexResponse.COUNT_FIELD_NUMBER, answer.count());
     }
 
     static void changes(FieldWriter out, ClientChanges.ChangesAnswer answer) {

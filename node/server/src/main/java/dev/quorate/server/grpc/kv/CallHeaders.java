@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers of a Get, Put, Delete or Query that needs nothing of gRPC: no compression, no earlier attempts, and no reason for a refusal.
+ * The headers of a Get, Put, Delete, Query or QueryIndex that needs nothing of gRPC: no compression, no earlier attempts, and no reason for a refusal.
  *
  * @param timeoutNanos {@link #NO_TIMEOUT} if the client has set none
  */
@@ -36,7 +36,8 @@ record CallHeaders(
         GET(KvServiceGrpc.getGetMethod()),
         PUT(KvServiceGrpc.getPutMethod()),
         DELETE(KvServiceGrpc.getDeleteMethod()),
-        QUERY(KvServiceGrpc.getQueryMethod());
+        QUERY(KvServiceGrpc.getQueryMethod()),
+QUERY_INDEX(KvServiceGrpc.getQueryIndexMethod());
 
         private static final List<UnaryMethod> ALL = List.of(values());
 

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.kv;
 
+import dev.quorate.core.operation.ClientIndexQuery;
 import com.google.rpc.Status;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.Router;
@@ -154,6 +155,27 @@ public final class ClientOperations {
                     query.bucket(),
                     query.prefix(),
                     left -> router.query(query, left),
+                    timeout,
+                    requestBytes,
+                    recipient);
+        }
+    }
+
+    /** @param timeout null for the default */
+    void queryIndex(
+            CallContext call,
+            Result<ClientIndexQuery> request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientIndexQuery.IndexAnswer> recipient) {
+        ClientIndexQuery query = valid(request, recipient);
+        if (query != null && passes(call.credential().objectionTo(query), recipient)) {
+            runner.run(
+                    call,
+                    OperationKind.QUERY_INDEX,
+                    query.bucket(),
+                    null,
+                    left -> router.queryIndex(query, left),
                     timeout,
                     requestBytes,
                     recipient);

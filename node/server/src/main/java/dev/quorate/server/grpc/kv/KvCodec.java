@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.kv;
 
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
+import dev.quorate.core.operation.ClientIndexQuery;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.model.KeyHash;
@@ -83,6 +85,29 @@ public final class KvCodec {
                 count(options.hasR(), options.getR()),
                 count(options.hasPr(), options.getPr()),
                 options.getBlockingRepair()));
+    }
+
+    static Result<ClientIndexQuery> queryIndex(QueryIndexRequest request) {
+        QueryIndexRequest.Position after = request.getAfter();
+        return Result.of(new ClientIndexQuery(
+                bucketName(request.getBucket()),
+                request.getIndex(),
+                ProtoValues.copies(request.getEqualList()),
+                new ClientIndexQuery.FieldRange(
+                        request.hasStart() ? ProtoValues.copyOf(request.getStart()) : null,
+                        request.getStartExclusive(),
+                        request.hasEnd() ? ProtoValues.copyOf(request.getEnd()) : null,
+                        request.getEndInclusive(),
+                        ProtoValues.copyOf(request.getPrefix())),
+                request.getReverse(),
+                count(true, request.getLimit()).orElseThrow(),
+                request.getKeysOnly(),
+                request.getCountOnly(),
+                ProtoValues.copyOf(request.getPageToken()),
+                request.hasAfter()
+                        ? new ClientIndexQuery.IndexPosition(
+                                ProtoValues.copyOf(after.getKey()), ProtoValues.copyOf(after.getValue()))
+                        : null));
     }
 
     static Result<ClientChanges> changes(ChangesRequest request) {

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.kv;
 
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import com.google.rpc.Status;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
@@ -108,6 +109,7 @@ public final class KvGrpcService implements BindableService {
                         pageMethod(KvServiceGrpc.getScanMethod(), this::scan),
                         pageMethod(KvServiceGrpc.getChangesMethod(), this::changes),
                         pageMethod(KvServiceGrpc.getQueryMethod(), this::query),
+pageMethod(KvServiceGrpc.getQueryIndexMethod(), this::queryIndex),
                         pageMethod(KvServiceGrpc.getTransactWriteMethod(), this::transactWrite),
                         pageMethod(KvServiceGrpc.getTransactGetMethod(), this::transactGet),
                         pageMethod(KvServiceGrpc.getPauseTransactionsMethod(), this::pauseTransactions),
@@ -153,6 +155,12 @@ public final class KvGrpcService implements BindableService {
         var recipient = new UnaryCall<>(observer, AnswerLayouts::query);
         operations.query(
                 CallContext.current(), KvCodec.query(request), timeLeft(), request.getSerializedSize(), recipient);
+    }
+
+    private void queryIndex(QueryIndexRequest request, StreamObserver<WireMessage> observer) {
+        var recipient = new UnaryCall<>(observer, AnswerLayouts::queryIndex);
+        operations.queryIndex(
+                CallContext.current(), KvCodec.queryIndex(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
     private void changes(ChangesRequest request, StreamObserver<WireMessage> observer) {

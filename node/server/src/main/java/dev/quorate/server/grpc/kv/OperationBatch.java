@@ -58,7 +58,8 @@ record OperationBatch(CountedList<PipelinedOperation> operations, int size) {
                     request = TransactionRequest.merged(in, /* reads= */ false, request);
                 case Operation.TRANSACT_GET_FIELD_NUMBER | DELIMITED ->
                     request = TransactionRequest.merged(in, /* reads= */ true, request);
-                case Operation.QUERY_FIELD_NUMBER | DELIMITED -> request = ShortQuery.merged(in, request);
+                case Operation.QUERY_FIELD_NUMBER | DELIMITED -> request = ShortQuery.OfPartition.merged(in, request);
+ case Operation.QUERY_INDEX_FIELD_NUMBER | DELIMITED -> request = ShortQuery.OfIndex.merged(in, request);
                 default -> in.skip();
             }
         }

@@ -15,6 +15,7 @@ enum OperationKind {
     TRANSACT_WRITE("transact_write"),
     TRANSACT_GET("transact_get"),
     QUERY("query"),
+    QUERY_INDEX("query_index"),
     SCAN("scan"),
     CHANGES("changes"),
     PAUSE("pause_transactions"),
@@ -27,16 +28,20 @@ enum OperationKind {
     }
 
     boolean writes() {
-        return !isGet() && this != TRANSACT_GET && this != QUERY && !isPage();
+        return !isGet() && this != TRANSACT_GET && !isQuery() && !isPage();
     }
 
     boolean isGet() {
         return this == GET || this == TOUCH;
     }
 
+    boolean isQuery() {
+        return this == QUERY || this == QUERY_INDEX;
+    }
+
     CallAdvice.Effect effect() {
         return switch (this) {
-            case GET, QUERY, SCAN -> CallAdvice.Effect.READ;
+            case GET, QUERY, QUERY_INDEX, SCAN -> CallAdvice.Effect.READ;
             case TOUCH, CHANGES, TRANSACT_GET, PAUSE, HOLD -> CallAdvice.Effect.FIXED_READ;
             case TRANSACT_WRITE -> CallAdvice.Effect.TRANSACTION;
             case PUT, DELETE -> CallAdvice.Effect.REPLACE;

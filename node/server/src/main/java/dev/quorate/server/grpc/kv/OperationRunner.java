@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.kv;
 
+import dev.quorate.core.operation.ClientIndexQuery;
 import com.google.rpc.Status;
 import dev.quorate.core.Router;
 import dev.quorate.core.Shard;
@@ -68,6 +69,7 @@ final class OperationRunner {
     private final Metrics.Histogram writeNanos;
     private final Metrics.Histogram transactionNanos;
     private final Metrics.Histogram queryNanos;
+    private final Metrics.Histogram indexQueryNanos;
     private final Metrics.Histogram scanNanos;
     private final Metrics.Histogram changesNanos;
     private final Metrics.Histogram backupNanos;
@@ -89,6 +91,7 @@ final class OperationRunner {
         this.transactionNanos =
                 metrics.histogram("client_transaction_nanos", "Duration of transactions and atomic reads");
         this.queryNanos = metrics.histogram("client_query_nanos", "Duration of pages of queries");
+        this.indexQueryNanos = metrics.histogram("client_index_query_nanos", "Duration of pages of queries of indexes");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
         this.changesNanos =
                 metrics.histogram("client_changes_nanos", "Duration of pages of change feeds, with their wait");
@@ -347,7 +350,7 @@ final class OperationRunner {
         latencyOf(kind).record(nanos);
         if (result instanceof Result.Failed<?> failed && isOverload(failed.failure())) {
             context.capacity().punctuality().refused();
-        } else if (!kind.isPage() && kind != OperationKind.QUERY) {
+        } else if (!kind.isPage() && !kind.isQuery()) {
             // A large query takes long on an idle node too, so its time does not show a lack of nodes.
             context.capacity().punctuality().answeredAfter(nanos);
         }
@@ -375,6 +378,7 @@ final class OperationRunner {
             case PUT, DELETE, INCREMENT, UPDATE_SET -> writeNanos;
             case TRANSACT_WRITE, TRANSACT_GET -> transactionNanos;
             case QUERY -> queryNanos;
+case QUERY_INDEX -> indexQueryNanos;
             case SCAN -> scanNanos;
             case CHANGES -> changesNanos;
             case PAUSE, HOLD -> backupNanos;
@@ -386,6 +390,9 @@ final class OperationRunner {
             return transaction.valueBytes();
         }
         if (answer instanceof ClientQuery.QueryAnswer page) {
+            return bytesOfAll(page.keys());
+        }
+        if (answer instanceof ClientIndexQuery.IndexAnswer page) {
             return bytesOfAll(page.keys());
         }
         if (answer instanceof ClientScan.ScanAnswer page) {

@@ -1,7 +1,6 @@
 package dev.quorate.server.grpc.kv;
 
 import com.google.rpc.Status;
-import dev.quorate.core.operation.ClientQuery.QueryAnswer;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.LoneOperation;
@@ -51,8 +50,6 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
 
     /** SDKs take a node that is quiet for twice as long for stalled. */
     private static final long MAX_QUIET_NANOS = 10_000_000;
-
-    private static final int PAGE_FIELD = PipelineResponse.Outcome.QUERY_FIELD_NUMBER;
 
     private static final Status SENT_AWAY = StatusMapping.sentAway();
 
@@ -362,8 +359,8 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
             beginOrWait(taken -> new StreamedTransaction(taken, transaction), left);
             return;
         }
-        if (first instanceof ShortQuery query) {
-            beginOrWait(taken -> new StreamedQuery(taken, query), left);
+        if (first instanceof ShortQuery<?> query) {
+            beginOrWait(taken -> new StreamedQuery<>(taken, query), left);
             return;
         }
         PipelinedOperation operation = take();
@@ -372,7 +369,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
                     operation.id(),
                     StatusMapping.invalidRequest(
                             "operations.op",
-                            "must be get, put, delete, increment, update_set, transact_write, transact_get or query"));
+                            "must be get, put, delete, increment, update_set, transact_write, transact_get, query or query_index"));
         } else if (redirectable && operations.sendsAway(request)) {
             failed(operation.id(), SENT_AWAY);
         } else {
@@ -455,7 +452,7 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
                 bytes += outcome.size();
                 message.outcomes.add(outcome);
                 open--;
-                if (outcome instanceof WireOutcome<?> sent && sent.field() == PAGE_FIELD) {
+                if (outcome instanceof WireOutcome<?> sent && ShortQuery.isPage(sent)) {
                     pages.sent(outcome.size());
                 }
             }
@@ -598,13 +595,13 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
     }
 
     /** A page of a query of the stream. */
-    private final class StreamedQuery extends PassableOperation<QueryAnswer> {
-        private final ShortQuery request;
+    private final class StreamedQuery<A> extends PassableOperation<A> {
+        private final ShortQuery<A> request;
         private final int size;
         private boolean running;
 
-        StreamedQuery(PipelinedOperation operation, ShortQuery request) {
-            super(operation.id(), PAGE_FIELD, AnswerLayouts::query);
+        StreamedQuery(PipelinedOperation operation, ShortQuery<A> request) {
+            super(operation.id(), request.answerField, request.answerLayout);
             this.request = request;
             this.size = operation.size();
         }
@@ -618,11 +615,11 @@ final class PipelineStream implements StreamObserver<OperationBatch>, WaitingCal
         void run(@Nullable Duration left) {
             running = true;
             pages.began();
-            operations.query(call, request.decoded(), left, size, this);
+            request.start(operations, call, left, size, this);
         }
 
         @Override
-        public void answered(QueryAnswer answer) {
+        public void answered(A answer) {
             WireMessage outcome = outcomeOf(answer);
             running = false;
             pages.answered(outcome.size());

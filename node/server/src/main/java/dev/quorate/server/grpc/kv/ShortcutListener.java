@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.kv;
 
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Status;
 import dev.quorate.core.runtime.Standstill;
@@ -182,6 +183,11 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
                 QueryRequest query = QueryRequest.parser().parseFrom(shortcut.scratch, 0, size);
                 yield (call, left) -> shortcut.operations.query(
                         call.caller, KvCodec.query(query), left, size, call.answering(AnswerLayouts::query, null));
+            }
+            case QUERY_INDEX -> {
+                QueryIndexRequest query = QueryIndexRequest.parser().parseFrom(shortcut.scratch, 0, size);
+                yield (call, left) -> shortcut.operations.queryIndex(
+                        call.caller, KvCodec.queryIndex(query), left, size, call.answering(AnswerLayouts::queryIndex, null));
             }
         };
     }

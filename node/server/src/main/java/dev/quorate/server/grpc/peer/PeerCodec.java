@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.proto.peer.v1.AskBuilds;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
@@ -136,6 +137,10 @@ final class PeerCodec {
             operation.setWakeUp(ChangePageCodec.message(wakeUp));
         } else if (request instanceof PeerRequest.CountLocks count) {
             operation.setCountLocks(LockCountCodec.message(count));
+        } else if (request instanceof PeerRequest.Reindex reindex) {
+            operation.setReindex(IndexMessageCodec.message(reindex));
+        } else if (request instanceof PeerRequest.AskBuilds) {
+            operation.setAskBuilds(AskBuilds.getDefaultInstance());
         } else if (request instanceof PeerRequest.OfCollection step) {
             LifecycleCodec.put(step, operation);
         } else if (request instanceof PeerRequest.OfTopology ofTopology) {
@@ -148,7 +153,7 @@ final class PeerCodec {
 
     static PeerRequest request(PeerOperation operation) {
         return switch (operation.getOpCase()) {
-            case REPLICATE, READ, VOTE ->
+            case REPLICATE, READ, VOTE, STORE_ENTRY ->
                 throw new IllegalStateException(operation.getOpCase() + " has its own fields");
             case INSPECT -> new PeerRequest.Inspect(key(operation.getInspect().getKey()));
             case FIND_CALL -> CallCodec.decode(operation.getFindCall());
@@ -213,6 +218,8 @@ final class PeerCodec {
             case CHANGE_PAGE -> ChangePageCodec.request(operation.getChangePage());
             case WAKE_UP -> ChangePageCodec.request(operation.getWakeUp());
             case COUNT_LOCKS -> LockCountCodec.request(operation.getCountLocks());
+            case REINDEX -> IndexMessageCodec.request(operation.getReindex());
+            case ASK_BUILDS -> PeerRequest.AskBuilds.INSTANCE;
             case PREPARE_RING -> RingMessageCodec.request(operation.getPrepareRing());
             case ACCEPT_RING -> RingMessageCodec.request(operation.getAcceptRing());
             case READ_ACCEPTED -> PeerRequest.ReadAccepted.INSTANCE;
@@ -297,6 +304,8 @@ final class PeerCodec {
             answer.setWokenUp(WokenUp.getDefaultInstance());
         } else if (reply instanceof PeerReply.LocksCounted counted) {
             answer.setLocksCounted(LockCountCodec.message(counted));
+        } else if (reply instanceof PeerReply.BuildsReported reported) {
+            answer.setBuildsReported(IndexMessageCodec.message(reported));
         } else if (reply instanceof PeerReply.MoveBegun) {
             answer.setMoveBegun(MoveBegun.getDefaultInstance());
         } else if (!LifecycleCodec.put(reply, answer) && !RingMessageCodec.put(reply, answer)) {
@@ -322,6 +331,7 @@ final class PeerCodec {
             case CHANGES_LISTED -> ChangePageCodec.reply(answer.getChangesListed());
             case WOKEN_UP -> PeerReply.WokenUp.INSTANCE;
             case LOCKS_COUNTED -> LockCountCodec.reply(answer.getLocksCounted());
+            case BUILDS_REPORTED -> IndexMessageCodec.reply(answer.getBuildsReported());
             case INSPECTED ->
                 new PeerReply.Inspected(
                         answer.getInspected().hasObject()

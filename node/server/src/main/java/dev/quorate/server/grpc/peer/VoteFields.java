@@ -24,6 +24,7 @@ final class VoteFields extends KeyedFields {
     private boolean hasKnownBallot;
     private long knownBallot;
     private boolean addsValue;
+    private long indexesSince;
 
     VoteFields() {}
 
@@ -35,6 +36,7 @@ final class VoteFields extends KeyedFields {
         hasKnownBallot = request.knownBallot() != PeerRequest.Vote.BALLOTS_ONLY;
         knownBallot = request.knownBallot();
         addsValue = request.addsValue();
+        indexesSince = request.indexesSince();
     }
 
     @Override
@@ -52,6 +54,7 @@ final class VoteFields extends KeyedFields {
             out.optionalInt64(Vote.KNOWN_BALLOT_FIELD_NUMBER, knownBallot);
         }
         out.bool(Vote.ADDS_VALUE_FIELD_NUMBER, addsValue);
+        out.int64(Vote.INDEXES_SINCE_FIELD_NUMBER, indexesSince);
     }
 
     @Override
@@ -67,6 +70,7 @@ final class VoteFields extends KeyedFields {
                     knownBallot = in.int64();
                 }
                 case Vote.ADDS_VALUE_FIELD_NUMBER | VARINT -> addsValue = in.bool();
+                case Vote.INDEXES_SINCE_FIELD_NUMBER | VARINT -> indexesSince = in.int64();
                 default -> in.skip();
             }
         }
@@ -80,7 +84,8 @@ final class VoteFields extends KeyedFields {
                 rowEpoch,
                 asOf,
                 hasKnownBallot ? ballot(knownBallot) : PeerRequest.Vote.BALLOTS_ONLY,
-                addsValue);
+                addsValue,
+ IndexMessageCodec.ringVersion(indexesSince));
     }
 
     static @Nullable VersionedObject register(@Nullable Bytes encoded) {

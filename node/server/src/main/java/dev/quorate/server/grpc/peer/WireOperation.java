@@ -44,6 +44,8 @@ final class WireOperation extends WireMessage {
             frequent = new ReplicateFields(offer);
         } else if (request instanceof PeerRequest.Vote vote) {
             frequent = new VoteFields(vote);
+        } else if (request instanceof PeerRequest.StoreEntry entry) {
+            frequent = new StoreEntryFields(entry);
         } else {
             other = PeerCodec.operation(request);
         }
@@ -63,6 +65,8 @@ final class WireOperation extends WireMessage {
                     frequent = in.mergeInto(frequent instanceof ReplicateFields same ? same : new ReplicateFields());
                 case PeerOperation.VOTE_FIELD_NUMBER | DELIMITED ->
                     frequent = in.mergeInto(frequent instanceof VoteFields same ? same : new VoteFields());
+                case PeerOperation.STORE_ENTRY_FIELD_NUMBER | DELIMITED ->
+                    frequent = in.mergeInto(frequent instanceof StoreEntryFields same ? same : new StoreEntryFields());
                 default -> {
                     rest = rest == null ? PeerOperation.newBuilder() : rest;
                     in.passTo(rest);
@@ -85,11 +89,22 @@ final class WireOperation extends WireMessage {
     protected void writeFields(FieldWriter out) {
         out.fixed64(PeerOperation.ID_FIELD_NUMBER, id);
         out.uint32(PeerOperation.TIMEOUT_MICROS_FIELD_NUMBER, timeoutMicros);
+        // In the order of the numbers, as the generated class writes them.
+        boolean loopFirst = other.getOpCase().getNumber() > PeerOperation.LOOP_FIELD_NUMBER;
+        if (loopFirst) {
+            writeLoop(out);
+        }
         if (frequent == null) {
             out.fieldsOf(other);
         } else {
             out.message(frequent.field(), frequent, (inner, fields) -> fields.writeTo(inner));
         }
+        if (!loopFirst) {
+            writeLoop(out);
+        }
+    }
+
+    private void writeLoop(FieldWriter out) {
         if (loop != LOOP_OF_STREAM) {
             out.optionalUint32(PeerOperation.LOOP_FIELD_NUMBER, loop);
         }
