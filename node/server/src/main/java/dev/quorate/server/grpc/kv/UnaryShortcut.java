@@ -15,7 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.Objects;
 
 /**
- * Serves the common Get, Put, Delete and Query directly on the HTTP/2 codec of a gRPC connection, since gRPC's objects for a call cost more than the operation.
+ * Serves the common Get, Put, Delete, Query and QueryIndex directly on the HTTP/2 codec of a gRPC connection, since gRPC's objects for a call cost more than the operation.
  *
  * <p>A call is common if its headers are {@linkplain CallHeaders plain}, its user is known, and its request is one valid message in one frame. Every other
  * call goes to gRPC, and the connection stays gRPC's: handshake, pings, GOAWAY and limits. So the only errors made here are those of operations and of

@@ -1,5 +1,7 @@
 package dev.quorate.server.grpc.kv;
 
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
+import dev.quorate.core.operation.ClientIndexQuery;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.quorate.core.model.Bytes;
@@ -91,6 +93,14 @@ final class GeneratedKvCodec {
     static QueryResponse queryResponse(ClientQuery.QueryAnswer answer) {
         QueryResponse.Builder response = QueryResponse.newBuilder()
                 .setResumeAfter(ProtoValues.wrap(answer.resumeAfter()))
+                .setCount(answer.count());
+        answer.keys().forEach(key -> response.addEntries(entry(key)));
+        return response.build();
+    }
+
+    static QueryIndexResponse queryIndexResponse(ClientIndexQuery.IndexAnswer answer) {
+        QueryIndexResponse.Builder response = QueryIndexResponse.newBuilder()
+                .setNextPageToken(ProtoValues.wrap(answer.nextPageToken()))
                 .setCount(answer.count());
         answer.keys().forEach(key -> response.addEntries(entry(key)));
         return response.build();

@@ -1,5 +1,8 @@
 package dev.quorate.server.grpc.kv;
 
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
+import dev.quorate.core.operation.ClientIndexQuery;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.server.grpc.wire.Encodings.assertHasOnly;
 import static dev.quorate.server.grpc.wire.Encodings.decode;
@@ -78,7 +81,7 @@ class KvWireLawTest {
     private static final String NO_KIND = "of no kind";
 
     /** Their generated classes read them. */
-    private static final Set<String> GENERATED = Set.of("transact_write", "transact_get", "query");
+    private static final Set<String> GENERATED = Set.of("transact_write", "transact_get", "query", "query_index");
 
     private static byte[] anyEncoding(long seed, Descriptor type) {
         return new Encodings(new Random(seed), field -> null, GENERATED).any(type);
@@ -89,7 +92,9 @@ class KvWireLawTest {
             return NO_KIND;
         } else if (request instanceof TransactionRequest transaction) {
             return transaction.decoded("ann", false);
-        } else if (request instanceof ShortQuery query) {
+        } else if (request instanceof ShortQuery.OfIndex query) {
+            return query.decoded();
+        } else if (request instanceof ShortQuery.OfPartition query) {
             return query.decoded();
         }
         return request instanceof GetFields get ? get.decoded() : ((WriteFields) request).decoded();
@@ -109,7 +114,9 @@ class KvWireLawTest {
         } else if (request instanceof TransactGetRequest read) {
             return TransactionCodec.get(read);
         } else if (request instanceof QueryRequest query) {
-            return ShortQuery.decoded(query);
+            return ShortQuery.OfPartition.decoded(query);
+        } else if (request instanceof QueryIndexRequest query) {
+            return ShortQuery.OfIndex.decoded(query);
         }
         return request instanceof UpdateSetRequest update ? GeneratedKvCodec.updateSet(update) : NO_KIND;
     }
@@ -351,6 +358,7 @@ class KvWireLawTest {
                             anyNumber(random)));
             var scan = new ClientScan.ScanAnswer(keys, anyBytes(random));
             var query = new ClientQuery.QueryAnswer(keys, anyBytes(random), random.nextInt(3));
+            var ofIndex = new ClientIndexQuery.IndexAnswer(keys, anyBytes(random), random.nextInt(3));
             var changes = new ClientChanges.ChangesAnswer(
                     keys,
                     anyBytes(random),
@@ -360,6 +368,7 @@ class KvWireLawTest {
 
             assertSame(WireMessage.of(scan, AnswerLayouts::scan), GeneratedKvCodec.scanResponse(scan));
             assertSame(WireMessage.of(query, AnswerLayouts::query), GeneratedKvCodec.queryResponse(query));
+            assertSame(WireMessage.of(ofIndex, AnswerLayouts::queryIndex), GeneratedKvCodec.queryIndexResponse(ofIndex));
             assertSame(WireMessage.of(changes, AnswerLayouts::changes), GeneratedKvCodec.changesResponse(changes));
         });
     }
@@ -449,7 +458,7 @@ class KvWireLawTest {
         assertHasOnly(PipelineRequest.getDescriptor(), "operations");
         assertHasOnly(
                 Operation.getDescriptor(),
-                "id timeout get put delete increment update_set transact_write transact_get query");
+                "id timeout get put delete increment update_set transact_write transact_get query query_index");
 
         assertHasOnly(GetResponse.getDescriptor(), "siblings context report weak_not_found partial time");
         assertHasOnly(PutResponse.getDescriptor(), "context siblings report version");
@@ -465,6 +474,7 @@ class KvWireLawTest {
         assertHasOnly(ScanResponse.getDescriptor(), "entries next_page_token");
         assertHasOnly(ScanResponse.Entry.getDescriptor(), "bucket key siblings context partial");
         assertHasOnly(QueryResponse.getDescriptor(), "entries resume_after count");
+        assertHasOnly(QueryIndexResponse.getDescriptor(), "entries next_page_token count");
         assertHasOnly(ChangesResponse.getDescriptor(), "entries cursor complete missing_nodes caught_up");
         assertHasOnly(MultiGetResponse.getDescriptor(), "index response error");
         assertHasOnly(MultiWriteResponse.getDescriptor(), "index put delete error increment update_set");
@@ -473,6 +483,6 @@ class KvWireLawTest {
                 "greeting outcomes load epoch share pong time_millis lead_millis backlog");
         assertHasOnly(
                 Outcome.getDescriptor(),
-                "id get put delete error increment update_set transact_write transact_get query");
+                "id get put delete error increment update_set transact_write transact_get query query_index");
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.proto.peer.v1.StoreEntry;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
@@ -48,6 +49,13 @@ final class GeneratedPeerCodec {
             operation.setRead(message);
         } else if (request instanceof PeerRequest.Vote vote) {
             operation.setVote(message(vote));
+        } else if (request instanceof PeerRequest.StoreEntry entry) {
+            operation.setStoreEntry(StoreEntry.newBuilder()
+                    .setKey(PeerCodec.key(entry.key()))
+                    .setObject(ProtoValues.wrap(entry.object().encoded()))
+                    .setRowEpoch(entry.rowEpoch())
+                    .setAsOf(entry.asOf())
+                    .setForBuild(entry.forBuild()));
         } else {
             operation.mergeFrom(PeerCodec.operation(request));
         }
@@ -67,6 +75,15 @@ final class GeneratedPeerCodec {
                                 : null,
                         operation.getRead().getForTouch());
             case VOTE -> request(operation.getVote());
+            case STORE_ENTRY -> {
+                StoreEntry entry = operation.getStoreEntry();
+                yield new PeerRequest.StoreEntry(
+                        PeerCodec.key(entry.getKey()),
+                        PeerCodec.object(entry.getObject()),
+                        entry.getRowEpoch(),
+                        entry.getAsOf(),
+                        entry.getForBuild());
+            }
             default -> PeerCodec.request(operation);
         };
     }
@@ -184,7 +201,7 @@ final class GeneratedPeerCodec {
                 .setKey(PeerCodec.key(request.key()))
                 .setRowEpoch(request.rowEpoch())
                 .setAsOf(request.asOf())
-                .setAddsValue(request.addsValue());
+                .setAddsValue(request.addsValue()).setIndexesSince(request.indexesSince());
         if (request.object() != null) {
             message.setObject(ProtoValues.wrap(request.object().encoded()));
         }
@@ -201,7 +218,7 @@ final class GeneratedPeerCodec {
                 message.getRowEpoch(),
                 message.getAsOf(),
                 message.hasKnownBallot() ? VoteFields.ballot(message.getKnownBallot()) : PeerRequest.Vote.BALLOTS_ONLY,
-                message.getAddsValue());
+                message.getAddsValue(), IndexMessageCodec.ringVersion(message.getIndexesSince()));
     }
 
     private static Voted message(PeerReply.VoteCast vote) {

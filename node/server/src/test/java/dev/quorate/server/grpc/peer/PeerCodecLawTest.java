@@ -1,5 +1,9 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.proto.peer.v1.Vote;
+import dev.quorate.proto.peer.v1.Reindex;
+import dev.quorate.proto.peer.v1.StoreEntry;
+import dev.quorate.core.peer.BuildProgress;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -186,10 +190,41 @@ class PeerCodecLawTest {
         for (List<PeerRequest.ScanRange> ranges :
                 List.of(List.<PeerRequest.ScanRange>of(), List.of(low, touching), List.of(reversed), tooMany)) {
             PeerOperation operation = PeerOperation.newBuilder()
-                    .setScanSlots(ScanCodec.message(new PeerRequest.ScanSlots(ranges, 1, Bytes.EMPTY, false, 1)))
+                    .setScanSlots(ScanCodec.message(new PeerRequest.ScanSlots(ranges, 1, Bytes.EMPTY, false, 1, 0)))
                     .build();
             assertThatThrownBy(() -> request(operation)).isInstanceOf(IllegalArgumentException.class);
         }
+    }
+
+    @Test
+    void refusesMessagesAboutIndexesThatNoNodeSends() {
+        PeerKey key = PeerCodec.key(new Key(1, Bytes.utf8("k")));
+        Reindex reindex = Reindex.newBuilder().setKey(key).setIndex(7).build();
+        ByteString longEntry = ByteString.copyFrom(new byte[Key.MAX_LENGTH + 1]);
+        for (PeerOperation.Builder operation : List.of(
+                PeerOperation.newBuilder().setReindex(reindex.toBuilder().clearKey()),
+                PeerOperation.newBuilder().setReindex(reindex.toBuilder().setIndex(0)),
+                PeerOperation.newBuilder().setReindex(reindex.toBuilder().setStaleEntry(longEntry)),
+                PeerOperation.newBuilder().setStoreEntry(StoreEntry.getDefaultInstance()),
+                PeerOperation.newBuilder().setVote(Vote.newBuilder().setKey(key).setIndexesSince(-1)))) {
+            assertThatThrownBy(() -> request(operation.build())).isInstanceOf(IllegalArgumentException.class);
+        }
+        for (BuildProgress build : List.of(
+                new BuildProgress(0, 50, 0, ""), new BuildProgress(7, 101, 0, ""), new BuildProgress(7, 50, -1, ""))) {
+            PeerAnswer answer = PeerCodec.answer(new PeerReply.BuildsReported(List.of(build)));
+            assertThatThrownBy(() -> PeerCodec.reply(answer)).isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @Test
+    void aVoteInABucketWithoutIndexesHasNoFieldForThem() {
+        Key key = new Key(1, Bytes.utf8("k"));
+        PeerRequest read = new PeerRequest.Vote(key, null, 0, 0, PeerRequest.Vote.BALLOTS_ONLY, false, 0);
+
+        PeerOperation sent = Encodings.parsed(new WireOperation(1, read, Duration.ofSeconds(1)), PeerOperation.parser());
+
+        assertThat(new WireOperation(1, read, Duration.ofSeconds(1)).size()).isEqualTo(sent.getSerializedSize());
+        assertThat(sent.getVote()).isEqualTo(Vote.newBuilder().setKey(PeerCodec.key(key)).build());
     }
 
     @Test
@@ -218,7 +253,7 @@ class PeerCodecLawTest {
                 random.nextBoolean(),
                 1 + random.nextInt(1000));
         PeerRequest.ScanRange next = new PeerRequest.ScanRange(last.next(), KeyHash.HIGHEST, random.nextInt(100));
-        return random.nextBoolean() ? page : page.over(List.of(page.range(), next));
+        return random.nextBoolean() ? page : page.over(List.of(page.range(), next)).knowingIndexesOf(anyIndexRing(random));
     }
 
     private static PeerReply anyScanned(Random random) {
@@ -246,12 +281,21 @@ class PeerCodecLawTest {
                 : RegisterState.NOTHING.changedAt(ballot).acceptedAt(ballot);
     }
 
+    private static long anyIndexRing(Random random) {
+        return random.nextBoolean() ? 0 : random.nextLong(Long.MAX_VALUE);
+    }
+
     private static Strain anyStrain(Random random) {
         return new Strain(random.nextInt(101), random.nextInt(101), random.nextInt(1 << 30));
     }
 
     static PeerRequest anyRequest(Random random) {
-        return switch (random.nextInt(27)) {
+        return switch (random.nextInt(30)) {
+            case 29 -> PeerRequest.AskBuilds.INSTANCE;
+            case 28 ->
+                new PeerRequest.Reindex(anyKey(random), random.nextLong(), 1 + random.nextInt(Integer.MAX_VALUE), anyBytes(random, 0, 9));
+            case 27 ->
+                new PeerRequest.StoreEntry(anyKey(random), anyObject(random), random.nextLong(), random.nextLong(), random.nextBoolean());
             case 26 -> new PeerRequest.WakeUp(anyFilter(random), random.nextLong());
             case 22 ->
                 new PeerRequest.StoreRecords(
@@ -276,7 +320,7 @@ class PeerCodecLawTest {
                         random.nextLong(),
                         random.nextLong(),
                         random.nextBoolean() ? PeerRequest.Vote.BALLOTS_ONLY : random.nextInt(2),
-                        random.nextBoolean());
+                        random.nextBoolean(), anyIndexRing(random));
             case 13 ->
                 new PeerRequest.PrepareRing(anyBallot(random), anyRing(random).version());
             case 14 -> new PeerRequest.AcceptRing(anyBallot(random), anyRing(random));
@@ -503,7 +547,11 @@ class PeerCodecLawTest {
     }
 
     static PeerReply anyReply(Random random) {
-        return switch (random.nextInt(28)) {
+        return switch (random.nextInt(29)) {
+            case 28 ->
+                new PeerReply.BuildsReported(random.ints(random.nextInt(3), 1, Integer.MAX_VALUE)
+                        .mapToObj(id -> new BuildProgress(id, random.nextInt(101), random.nextLong(Long.MAX_VALUE), random.nextBoolean() ? "" : "n3 is down"))
+                        .toList());
             case 27 -> PeerReply.WokenUp.INSTANCE;
             case 26 ->
                 new PeerReply.LocksCounted(new LockCensus.MemberLocks(

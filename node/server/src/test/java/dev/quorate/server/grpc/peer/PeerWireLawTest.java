@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.peer;
 
+import dev.quorate.proto.peer.v1.StoreEntry;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.server.grpc.wire.Encodings.assertHasOnly;
 import static dev.quorate.server.grpc.wire.Encodings.decode;
@@ -48,7 +49,7 @@ class PeerWireLawTest {
     private static final Set<String> RARE = Stream.of(PeerOperation.getDescriptor(), PeerAnswer.getDescriptor())
             .flatMap(type -> type.getRealOneofs().get(0).getFields().stream())
             .map(FieldDescriptor::getName)
-            .filter(name -> !List.of("read", "replicate", "vote", "replicated", "voted", "refused")
+            .filter(name -> !List.of("read", "replicate", "vote", "store_entry", "replicated", "voted", "refused")
                     .contains(name))
             .collect(Collectors.toSet());
 
@@ -155,7 +156,7 @@ class PeerWireLawTest {
                             PeerRequest.Replicate.class,
                             PeerRequest.Offer.class,
                             PeerReply.Offered.class,
-                            PeerRequest.Vote.class,
+                            PeerRequest.Vote.class, PeerRequest.StoreEntry.class,
                             PeerRequest.CatchUp.class,
                             PeerReply.ReadReply.class,
                             PeerReply.Replicated.class,
@@ -226,7 +227,8 @@ class PeerWireLawTest {
                 Replicate.getDescriptor(),
                 "key object cause hint_for expires_at row_epoch as_of conditional changed_seconds call overwrites offered_attempt offer_age_millis handover");
         assertHasOnly(Offered.getDescriptor(), "outcome");
-        assertHasOnly(Vote.getDescriptor(), "key object row_epoch as_of known_ballot adds_value");
+        assertHasOnly(Vote.getDescriptor(), "key object row_epoch as_of known_ballot adds_value indexes_since");
+assertHasOnly(StoreEntry.getDescriptor(), "key object row_epoch as_of for_build");
         assertHasOnly(ReadReply.getDescriptor(), "object");
         assertHasOnly(Replicated.getDescriptor(), "beside alone");
         assertHasOnly(Voted.getDescriptor(), "promised accepted object");
