@@ -314,6 +314,19 @@ tests:
               next: kvctl key hot
   - interval: 1m
     input_series:
+      - {series: 'quorate_index_builds_stalled{job="quorate", instance="a"}', values: 1x4 0 1x20}
+      - {series: 'quorate_index_builds_stalled{job="quorate", instance="b"}', values: 0x26}
+    alert_rule_test:
+      - {alertname: QuorateIndexBuildStalled, eval_time: 20m}
+      - alertname: QuorateIndexBuildStalled
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: The build of an index stands still, and the index answers no query until it is ready.
+              next: kvctl index ls
+  - interval: 1m
+    input_series:
       - {series: 'quorate_link_buckets_not_carried{job="quorate", instance="a"}', values: 1x9 0x9 1x19}
       - {series: 'quorate_link_users_behind{job="quorate", instance="a"}', values: 0x39}
     alert_rule_test:

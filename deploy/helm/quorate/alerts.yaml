@@ -201,6 +201,13 @@ groups:
         annotations:
           summary: A partition key has over a million keys, which slows their repair.
           next: kvctl key hot
+      - alert: QuorateIndexBuildStalled
+        expr: max by (job) (quorate_index_builds_stalled) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The build of an index stands still, and the index answers no query until it is ready.
+          next: kvctl index ls
       - alert: QuorateLinkIncomplete
         expr: max by (job) (quorate_link_buckets_not_carried > 0 or quorate_link_users_behind > 0)
         for: 15m

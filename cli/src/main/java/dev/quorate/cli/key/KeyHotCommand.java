@@ -36,7 +36,9 @@ import picocli.CommandLine.Option;
             "The rates are estimates: under load, each node keeps about 2500 of the operations that clients send to it. So a key is"
                     + " found if it has about 0.3 %% of a node's operations. Scans do not count. Exits with 5 if a node does not answer.",
             "",
-            "A partition is the keys with one partition key, in a bucket that has a separator. The output calls it a group. Each page of a query counts for its partition and its slot. RECORDS includes deleted and expired keys until they are collected."
+            "A partition is the keys with one partition key, in a bucket that has a separator. The output calls it a group. Each page of a query counts for its partition and its slot. RECORDS includes deleted and expired keys until they are collected.",
+            "",
+            "A partition of an index is a group too. Its writes are the entries that were added. It is named by a key that it lists, whose value shows its fields."
         })
 public final class KeyHotCommand extends KvctlCommand {
     private static final int MOST = 100;
@@ -50,7 +52,7 @@ public final class KeyHotCommand extends KvctlCommand {
     /** Per second. */
     private record Rate(Entry entry, double gets, double writes, double queries) {
         Rate plus(Rate other) {
-            return new Rate(entry, gets + other.gets, writes + other.writes, queries + other.queries);
+            return new Rate(entry.getExampleKey().isEmpty() ? other.entry : entry, gets + other.gets, writes + other.writes, queries + other.queries);
         }
 
         double all() {
@@ -87,7 +89,7 @@ public final class KeyHotCommand extends KvctlCommand {
             json.add("slots", Json.array(slots, rate -> json(new JsonObject(), rate)));
             json.add(
                     "groups",
-                    Json.array(groups, rate -> json(new Key(rate.entry.getKey()).json(rate.entry.getBucket()), rate)));
+                    Json.array(groups, KeyHotCommand::groupJson));
             json.add("largeGroups", Json.array(large, KeyHotCommand::json));
             json.add("silent", Json.array(silent, node -> Json.problem(node.node(), node.problem())));
             printJson(json);
@@ -129,7 +131,7 @@ public final class KeyHotCommand extends KvctlCommand {
         return reports.stream()
                 .flatMap(report -> report.getLargeGroupsList().stream())
                 .sorted(Comparator.comparingLong(LargeGroup::getRecords).reversed())
-                .filter(group -> listed.add(group.toBuilder().clearRecords().build()))
+                .filter(group -> listed.add(group.toBuilder().clearRecords().clearExampleKey().build()))
                 .limit(limit)
                 .toList();
     }
@@ -140,7 +142,7 @@ public final class KeyHotCommand extends KvctlCommand {
             large.forEach(group -> table.row(
                     group.getBucket(),
                     String.format(Locale.ROOT, "%,d", group.getRecords()),
-                    ValueText.cell(group.getPrefix())));
+                    groupCell(group.getPrefix(), group.getIndex(), group.getExampleKey())));
             print((belowTable ? "\n" : "") + table);
         }
     }
@@ -175,7 +177,7 @@ public final class KeyHotCommand extends KvctlCommand {
                     share(rate, all),
                     rate.entry.getSlot(),
                     owners(rate),
-                    ValueText.cell(rate.entry.getKey())));
+                    groupCell(rate.entry.getKey(), rate.entry.getIndex(), rate.entry.getExampleKey())));
             print(table + "\n");
         }
         if (!slots.isEmpty()) {
@@ -189,6 +191,29 @@ public final class KeyHotCommand extends KvctlCommand {
                     rate.queries == 0 ? "-" : number(rate.queries)));
             print(table);
         }
+    }
+
+    private static String groupCell(ByteString prefix, String index, ByteString exampleKey) {
+        if (index.isEmpty()) {
+            return ValueText.cell(prefix);
+        }
+        return "index " + index + (exampleKey.isEmpty() ? ", " + ValueText.cell(prefix) : ", with the key " + ValueText.cell(exampleKey));
+    }
+
+    private static JsonObject groupJson(Rate rate) {
+        Entry group = rate.entry;
+        return json(groupJson(group.getBucket(), group.getKey(), group.getIndex(), group.getExampleKey()), rate);
+    }
+
+    private static JsonObject groupJson(String bucket, ByteString prefix, String index, ByteString exampleKey) {
+        JsonObject json = new Key(prefix).json(bucket);
+        if (!index.isEmpty()) {
+            json.addProperty("index", index);
+        }
+        if (!exampleKey.isEmpty()) {
+            json.add("example", new Key(exampleKey).json(bucket));
+        }
+        return json;
     }
 
     private static String number(double perSecond) {
@@ -213,7 +238,7 @@ public final class KeyHotCommand extends KvctlCommand {
     }
 
     private static JsonObject json(LargeGroup group) {
-        JsonObject json = new Key(group.getPrefix()).json(group.getBucket());
+        JsonObject json = groupJson(group.getBucket(), group.getPrefix(), group.getIndex(), group.getExampleKey());
         json.addProperty("records", group.getRecords());
         return json;
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Creates, builds, rebuilds and drops indexes. An index has the quorums of its bucket, so these changes do not wait for a growth or a replacement, as
  * other changes of buckets do. Pure functions.
  */
-final class IndexChanges {
+public final class IndexChanges {
     /** Of all definitions in the ring, which each node writes in one batch at every change. */
     static final int MAX_DEFINITION_BYTES = 128 << 10;
 
@@ -89,7 +89,7 @@ final class IndexChanges {
     }
 
     /** A new bucket has no keys, and no coordinator knows it without its indexes. So these are ready at once. */
-    static Bucket withFirstIndexes(Bucket created, BucketCatalog catalog, RingVersion ring) {
+    public static Bucket withFirstIndexes(Bucket created, BucketCatalog catalog, RingVersion ring) {
         List<Index> all = new ArrayList<>();
         int id = 0;
         for (Index asked : created.indexes().all()) {

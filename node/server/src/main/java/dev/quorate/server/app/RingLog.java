@@ -1,5 +1,9 @@
 package dev.quorate.server.app;
 
+import dev.quorate.core.ring.Index;
+import java.util.ArrayList;
+import java.util.TreeMap;
+import java.util.Map;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
@@ -13,7 +17,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs changes of nodes, and the beginning and the end of transfers, but not each transfer. */
+/** Logs changes of nodes and indexes, and the beginning and the end of transfers, but not each transfer. */
 final class RingLog {
     private static final Logger LOG = LoggerFactory.getLogger(RingLog.class);
 
@@ -68,6 +72,34 @@ final class RingLog {
                         bucket.name());
             }
         }
+    }
+
+    static List<String> indexChanges(BucketCatalog before, BucketCatalog now) {
+        Map<String, Index> former = indexesOf(before);
+        List<String> changes = new ArrayList<>();
+        indexesOf(now).forEach((name, index) -> {
+            Index was = former.remove(name);
+            if (was == null || !was.definition().equals(index.definition())) {
+                changes.add(name + " was created, with the partition fields " + index.partition()
+                        + " and the sort fields " + index.sort());
+            } else if (was.id() != index.id()) {
+                changes.add(name + " is being rebuilt, and answers no query until it is ready");
+            }
+            if (index.isReady() && (was == null || was.id() != index.id() || !was.isReady())) {
+                changes.add(name + " is ready; its build has skipped " + index.skippedKeys() + " keys");
+            }
+        });
+        former.keySet().forEach(name -> changes.add(name + " was dropped"));
+        return changes;
+    }
+
+    /** By the words that name them in the log. */
+    private static Map<String, Index> indexesOf(BucketCatalog catalog) {
+        Map<String, Index> all = new TreeMap<>();
+        for (Bucket bucket : catalog.buckets()) {
+            bucket.indexes().all().forEach(index -> all.put("index " + index.name() + " of bucket " + bucket.name(), index));
+        }
+        return all;
     }
 
     void changed(RingState before, RingState now) {
@@ -138,6 +170,7 @@ final class RingLog {
                     },
                     now.table().width());
         }
+        indexChanges(before.buckets(), now.buckets()).forEach(change -> LOG.info("ring {}: {}", now.version(), change));
         warnOnceOfOutgrownFile(now);
         int left = now.moves().size();
         int were = before.moves().size();

@@ -1,5 +1,6 @@
 package dev.quorate.server.app;
 
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.SingleNodeFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -387,6 +388,8 @@ class AccessTest {
         assertThat(outcome(() -> kv.query(query.setPrefix(utf8("eu-/")).build())))
                 .isEqualTo(read.replace(SERVED, "WRONG_BUCKET_TYPE"));
         assertThat(outcome(() -> kv.query(query.setPrefix(utf8("eu/")).build())))
+                .isEqualTo(whole.replace(SERVED, "WRONG_BUCKET_TYPE"));
+        assertThat(outcome(() -> kv.queryIndex(QueryIndexRequest.newBuilder().setBucket("carts").setIndex("by-city").addEqual(utf8("eu-")).build())))
                 .isEqualTo(whole.replace(SERVED, "WRONG_BUCKET_TYPE"));
         assertThat(outcome(() -> kv.scan(scan.toBuilder().setPrefix(utf8("eu")).build())))
                 .isEqualTo(whole);

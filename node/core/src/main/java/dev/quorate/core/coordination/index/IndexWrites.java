@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.index;
 
+import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.consensus.IndexUpkeep;
 import dev.quorate.core.consensus.RegisterOperation;
 import dev.quorate.core.coordination.read.ReadCoordinator;
@@ -27,6 +28,7 @@ public final class IndexWrites implements IndexUpkeep {
     final FieldReader reader;
     final EntryKeys entries;
     final EntryWriter writer;
+    PartitionObserver observer = PartitionObserver.NONE;
 
     private final LocalReplica local;
     private final EntryReplication replication;
@@ -77,6 +79,9 @@ public final class IndexWrites implements IndexUpkeep {
 
     /** Answers a request whose row this node has. */
     public void store(PeerRequest.StoreEntry request, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
+        if (!request.forBuild() && IndexEntry.isEntry(request.object()) && !request.object().isDeleted()) {
+            observer.used(request.key(), request.object().siblings().get(0).value(), /* isQuery= */ false);
+        }
         replication.store(request, hash, timeout, answer);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination.index;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.query.QueryCoordinator;
 import dev.quorate.core.coordination.request.ClientGate;
@@ -111,7 +112,18 @@ public final class Indexes {
             return;
         }
         pages.increment();
-        new IndexPage(this, query, checked, timeout, done).list();
+        Consumer<Result<IndexAnswer>> observed = result -> {
+            Bytes listed = result instanceof Result.Answered<IndexAnswer> page && !page.answer().keys().isEmpty()
+                    ? page.answer().keys().get(0).key()
+                    : Bytes.EMPTY;
+            writes.observer.used(checked.group(), listed, /* isQuery= */ true);
+            done.accept(result);
+        };
+        new IndexPage(this, query, checked, timeout, observed).list();
+    }
+
+    public void observeWith(PartitionObserver observer) {
+        writes.observer = observer;
     }
 
     void read(Key key, Duration timeout, Consumer<Result<GetAnswer>> done) {

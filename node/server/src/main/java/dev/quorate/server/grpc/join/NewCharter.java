@@ -1,5 +1,8 @@
 package dev.quorate.server.grpc.join;
 
+import dev.quorate.core.topology.IndexChanges;
+import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.founding.Founder;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
@@ -167,7 +170,13 @@ final class NewCharter implements Founder.Charters {
                 .filter(bucket -> !bucket.local())
                 .map(bucket -> bucket.fitted(formerWidth, width).withNewShareGroup(RANDOM::nextInt))
                 .toList();
-        ring.buckets(new BucketCatalog(shared, catalog.dropped()));
+        if (!ring.build().allows(Feature.INDEXES) && shared.stream().anyMatch(bucket -> !bucket.indexes().isEmpty())) {
+            return new Founder.Draft(
+                    Bytes.EMPTY,
+                    "the other cluster has indexes, which need level " + Feature.INDEXES.level()
+                            + ", and the release of a waiting node does not support that level: install the same release on all nodes");
+        }
+        ring.buckets(emptyTwins(shared, catalog.dropped(), ring.build().version()));
 
         ClusterSettings charter = new ClusterSettings(
                 new NodeId(1),
@@ -180,6 +189,16 @@ final class NewCharter implements Founder.Charters {
                 configured,
                 replication);
         return new Founder.Draft(Bytes.owning(charter.encode()), "");
+    }
+
+    /** The ids and the progress of indexes belong to the other cluster. Here the buckets have no keys, so their indexes are ready. */
+    static BucketCatalog emptyTwins(List<Bucket> buckets, List<Integer> dropped, RingVersion ring) {
+        BucketCatalog twins = new BucketCatalog(
+                buckets.stream().map(bucket -> bucket.withIndexes(BucketIndexes.NONE)).toList(), dropped);
+        for (Bucket bucket : buckets) {
+            twins = twins.with(IndexChanges.withFirstIndexes(bucket, twins, ring));
+        }
+        return twins;
     }
 
     /** While added replicas copy, the buckets still have the N of the narrower ring. */

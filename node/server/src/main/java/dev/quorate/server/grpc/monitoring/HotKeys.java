@@ -36,15 +36,18 @@ public final class HotKeys {
     private final Shard shard;
     private final NodeContext node;
     private final KeySampler sampler;
+    private final KeySampler ofIndexes;
     private long windowBegunNanos;
 
     public HotKeys(Shard shard) {
         this.shard = shard;
         this.node = shard.replica().node();
         this.sampler = new KeySampler(node.random());
+        this.ofIndexes = new KeySampler(node.random());
     }
 
     public void start() {
+        HotPartitions.sample(shard, ofIndexes);
         beginWindow();
     }
 
@@ -52,6 +55,7 @@ public final class HotKeys {
         windowBegunNanos = node.clock().nanos();
         node.loop().after(KeySampler.WINDOW, () -> {
             sampler.endWindow();
+ ofIndexes.endWindow();
             beginWindow();
         });
     }
@@ -65,16 +69,19 @@ public final class HotKeys {
         sampler.note(bucket, prefix, Use.QUERY);
     }
 
-    public List<Sample> samples() {
-        return sampler.samples();
+    /** @param ofIndexes as {@link HotPartitions} takes them */
+    public record LoopSamples(List<Sample> ofKeys, List<Sample> ofIndexes) {}
+
+    public LoopSamples samples() {
+        return new LoopSamples(sampler.samples(), ofIndexes.samples());
     }
 
     /** @param ofLoops the {@link #samples} of each loop */
-    public GetHotKeysResponse.Builder report(List<List<Sample>> ofLoops) {
+    public GetHotKeysResponse.Builder report(List<LoopSamples> ofLoops) {
         Map<NamedKey, Placement> places = new HashMap<>();
         List<Sample> samples = new ArrayList<>();
         List<Sample> ofGroups = new ArrayList<>();
-        for (Sample sample : ofLoops.stream().flatMap(List::stream).toList()) {
+        for (Sample sample : ofLoops.stream().flatMap(loop -> loop.ofKeys.stream()).toList()) {
             // Else the node has refused the operation, or the bucket was dropped since.
             if (shard.placement(sample.bucket(), sample.key()) instanceof Result.Answered<Placement> placed) {
                 places.put(NamedKey.of(sample), placed.answer());
@@ -101,6 +108,8 @@ public final class HotKeys {
                 LISTED)) {
             report.addSlots(entry(slot, slot.subject(), node.table().owners(slot.subject())));
         }
+        HotPartitions.report(
+                ofLoops.stream().flatMap(loop -> loop.ofIndexes.stream()).toList(), LISTED, shard.replica(), report);
         return report;
     }
 
@@ -119,7 +128,7 @@ public final class HotKeys {
                 .setKey(ByteString.copyFrom(counted.subject().key.unsafeArray()));
     }
 
-    private static GetHotKeysResponse.Entry.Builder entry(Busiest<?> counted, int slot, List<NodeId> owners) {
+    static GetHotKeysResponse.Entry.Builder entry(Busiest<?> counted, int slot, List<NodeId> owners) {
         return GetHotKeysResponse.Entry.newBuilder()
                 .setSlot(slot)
                 .addAllOwners(owners.stream().map(NodeId::toString).toList())

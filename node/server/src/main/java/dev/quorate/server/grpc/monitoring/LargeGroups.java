@@ -1,7 +1,6 @@
 package dev.quorate.server.grpc.monitoring;
 
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.proto.admin.v1.GetHotKeysResponse.LargeGroup;
@@ -36,7 +35,7 @@ public final class LargeGroups {
         this.local = local;
         metrics.gauge(
                 GAUGE,
-                "Records in the fullest leaf of the hash tree, which bounds the largest partition; 0 below 1000, and if no bucket has a separator",
+                "Records in the fullest leaf of the hash tree, which bounds the largest partition; 0 below 1000, and if no bucket has a separator or an index",
                 () -> fullestLeaves().stream()
                         .mapToInt(CountedLeaf::records)
                         .max()
@@ -72,7 +71,7 @@ public final class LargeGroups {
     /** In falling order. */
     private List<CountedLeaf> fullestLeaves() {
         List<CountedLeaf> fullest = new ArrayList<>();
-        if (local.keyspace().buckets().stream().anyMatch(Bucket::isGrouped)) {
+        if (!local.keyspace().groupedIds().isEmpty()) {
             local.tree().visit(0, LeafSums.LEAVES, (leaf, xor, count) -> {
                 if (count >= (fullest.size() < LISTED ? LEAST_LISTED_RECORDS : fullest.get(LISTED - 1).records + 1)) {
                     fullest.add(new CountedLeaf(leaf, count));

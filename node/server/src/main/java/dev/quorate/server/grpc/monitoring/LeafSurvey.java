@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc.monitoring;
 
+import dev.quorate.server.grpc.ProtoValues;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.KeyHash;
@@ -113,10 +114,14 @@ final class LeafSurvey {
         if (member == null || bucket == null) {
             return Optional.empty();
         }
+        LargeGroup.Builder group = LargeGroup.newBuilder().setBucket(bucket.name());
+        IndexName name = IndexName.of(bucket.id(), local.keyspace());
+        if (name != null) {
+            group.setBucket(name.bucket()).setIndex(name.index());
+            member.object().siblings().forEach(entry -> group.setExampleKey(ProtoValues.wrap(entry.value())));
+        }
         return Optional.ofNullable(GroupedKey.split(member.key(), bucket.separator()))
-                .map(key -> LargeGroup.newBuilder()
-                        .setBucket(bucket.name())
-                        .setPrefix(ByteString.copyFrom(key.group().bytes().unsafeArray()))
+                .map(key -> group.setPrefix(ByteString.copyFrom(key.group().bytes().unsafeArray()))
                         .setRecords(Math.max(0, records))
                         .build());
     }

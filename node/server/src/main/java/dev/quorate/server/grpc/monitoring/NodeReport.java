@@ -154,6 +154,11 @@ public final class NodeReport {
                     "The node's memory, or its limit of open files or memory maps, is too low for its data.",
                     "kvctl node status"));
         }
+        if (metrics.value("index_builds_stalled") > 0) {
+            load.addProblems(Overview.condition(
+                    "The build of an index stands still, and the index answers no query until it is ready.",
+                    "kvctl index ls"));
+        }
         LargeGroups.problem(metrics).ifPresent(load::addProblems);
         if (metrics.value("lost_slots") + metrics.value("lost_records") > 0) {
             load.addProblems(Overview.condition(
