@@ -1,5 +1,9 @@
 package dev.quorate.integration.bulk;
 
+import dev.quorate.integration.load.Budget;
+import dev.quorate.integration.load.IndexWriters;
+import static dev.quorate.integration.load.IndexWriters.BY_TOWN;
+import static dev.quorate.integration.load.IndexWriters.BY_CITY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,6 +39,9 @@ import picocli.CommandLine;
 /** A snapshot of a secured cluster under load, restored at other addresses beside that cluster, with one part missing. */
 @ExtendWith(NodeLogs.class)
 final class SnapshotIT {
+    private static final int INDEXED_KEYS = 1000;
+    private static final int CALLS = 400;
+
     private final WrittenRounds rounds = new WrittenRounds();
 
     @TempDir
@@ -74,6 +81,45 @@ final class SnapshotIT {
                 // From here on, every read needs what n3 has recovered.
                 restored.node(1).stop();
                 rounds.hasAllRounds(copy, promised);
+            }
+        }
+    }
+
+    /** The second index is created directly before the last snapshot, which may meet its build. */
+    @Test
+    void failsNoIndexedWriteAndRestoresCompleteIndexes() throws Exception {
+        ClusterPlan plan = ClusterPlan.of(3, Trial.SEED).inThisJvm();
+        try (Cluster living = Cluster.start(folder.resolve("living"), plan);
+                QuorateClient original = living.client();
+                Cluster restored = Cluster.prepare(folder.resolve("restored"), plan)) {
+            living.createBucket(IndexWriters.BUCKET, "--type", "linearizable", BY_TOWN.option());
+            IndexWriters.fill(original, INDEXED_KEYS);
+            try (IndexWriters writers = new IndexWriters(original, INDEXED_KEYS)) {
+                writers.check(BY_TOWN, /* mayBeUnready= */ false);
+                writers.goOnFor(CALLS);
+                double failedBefore = living.sum("client_failures_total");
+                for (String name : List.of("wednesday", "thursday", "friday")) {
+                    if (name.equals("friday")) {
+                        living.administer(BY_CITY.createCommand());
+                    }
+                    living.administer("snapshot", "create", name);
+                    writers.goOnFor(CALLS);
+                }
+                assertThat(writers.failedWrites()).isZero();
+                // The SDK repeats what a node has failed. One stall of the machine fails a call of each writer.
+                Budget.judgeCount(
+                        "SnapshotIT, calls that nodes have failed during three snapshots",
+                        (int) (living.sum("client_failures_total") - failedBefore),
+                        IndexWriters.WRITERS);
+                writers.assertComplete(original, BY_TOWN);
+            }
+
+            restore(living, restored);
+            startWithSeedsOf(living, restored);
+            try (QuorateClient copy = living.authorize(Starvation.patientClient().seeds(restored.seeds())).build()) {
+                assertThat(IndexWriters.assertListsTheBucket(copy, BY_TOWN)).isPositive();
+                BY_CITY.awaitReady(restored, Patience.LIMIT);
+                assertThat(IndexWriters.assertListsTheBucket(copy, BY_CITY)).isGreaterThan(INDEXED_KEYS / 2);
             }
         }
     }

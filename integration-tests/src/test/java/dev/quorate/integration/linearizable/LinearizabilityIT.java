@@ -1,5 +1,9 @@
 package dev.quorate.integration.linearizable;
 
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.integration.load.IndexWriters;
+import static dev.quorate.integration.load.IndexWriters.BY_TOWN;
+import static dev.quorate.integration.load.IndexWriters.BY_CITY;
 import static dev.quorate.integration.cluster.Polls.sparingly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -41,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 24, unit = TimeUnit.HOURS)
 final class LinearizabilityIT {
     private static final int OPERATIONS = Integer.getInteger("linearizability.operations", 0);
+    private static final int INDEXED_KEYS = Integer.getInteger("index.keys", 2000);
     private static final int FOUNDERS = 4;
     private static final int OPERATIONS_PER_FAULT = 1500;
     private static final int RATE = 1200;
@@ -53,6 +58,9 @@ final class LinearizabilityIT {
     /** Only guards against hangs: an idle machine collects within six minutes. */
     private static final Duration COLLECTION_LIMIT = Duration.ofHours(1);
 
+    /** For work on all keys. */
+    private static final Duration DATA_LIMIT = Patience.LIMIT.plusMillis(5L * Integer.getInteger("index.keys", 0));
+
     private static final Duration LIMP = Duration.ofMillis(100);
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -63,7 +71,8 @@ final class LinearizabilityIT {
     private final List<Integer> victims = victims();
     private Cluster cluster;
     private Path checker;
-    private Porcupine clients;
+    private Porcupine porcupine;
+    private PacedClients clients;
 
     @Test
     void historiesAreLinearizableUnderFaultsUnlessTheBucketHasSiblings() throws Exception {
@@ -129,6 +138,67 @@ final class LinearizabilityIT {
         }
     }
 
+    /**
+     * One index comes with the bucket. The other is built on its keys, and built again before each fault that finds it ready. All nodes of a large run are
+     * processes, whose small heaps bound the memory of the build.
+     */
+    @Test
+    void indexesMissNoAcknowledgedWriteUnderFaultsAlsoWhileTheyAreBuilt() throws Exception {
+        System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
+        boolean large = Integer.getInteger("index.keys") != null;
+        try (Cluster prepared = Cluster.prepare(folder, large ? planOfProcesses() : plan())) {
+            start(prepared);
+            cluster.createBucket(IndexWriters.BUCKET, "--type", "linearizable", BY_TOWN.option());
+            try (QuorateClient patient = cluster.client();
+                    QuorateClient usual = cluster.clientWithDefaults()) {
+                IndexWriters.fill(patient, INDEXED_KEYS);
+                try (IndexWriters writers = new IndexWriters(usual, INDEXED_KEYS)) {
+                    writers.check(BY_TOWN, /* mayBeUnready= */ false);
+                    buildUnderEachFault(writers, patient);
+                    writers.assertComplete(patient, BY_TOWN);
+                    assertThat(writers.writesDuringBuilds()).isPositive();
+                }
+            }
+        }
+    }
+
+    private void buildUnderEachFault(IndexWriters writers, QuorateClient patient) throws Exception {
+        clients = new PacedClients() {
+            @Override
+            public void pace(int rate) {
+                writers.pace(rate);
+            }
+
+            @Override
+            public long answered(List<String> endpoints) {
+                return writers.answered();
+            }
+        };
+        regainSpeed();
+        cluster.administer(BY_CITY.createCommand());
+        long beganNanos = System.nanoTime();
+        sparingly("all nodes know the index").until(() -> cluster.nodes().stream()
+                .allMatch(node -> node.logText().contains("index " + BY_CITY.name() + " of bucket")));
+        writers.check(BY_CITY, /* mayBeUnready= */ true);
+        for (Faults fault : List.<Faults>of(
+                () -> kill(false), this::pause, this::partition, () -> kill(true), this::joinReplaceAndLeave)) {
+            if (BY_CITY.state(cluster).getReady()) {
+                BY_CITY.awaitReady(cluster, DATA_LIMIT);
+                writers.assertComplete(patient, BY_CITY);
+                cluster.administer("index", "rebuild", BY_CITY.name(), "-b", IndexWriters.BUCKET, "--yes", "--no-wait");
+                beganNanos = System.nanoTime();
+            }
+            System.out.println("LinearizabilityIT: the build is at " + BY_CITY.state(cluster).getBuiltPercent() + " %");
+            fault.cause();
+        }
+        clients.pace(MOVING_RATE);
+        BY_CITY.awaitReady(cluster, DATA_LIMIT);
+        System.out.printf(
+                "LinearizabilityIT: the last build of %d keys took at most %.0f s, with its faults%n",
+                INDEXED_KEYS, (System.nanoTime() - beganNanos) / 1e9);
+        writers.assertComplete(patient, BY_CITY);
+    }
+
     private void start(Cluster prepared) throws IOException {
         cluster = prepared;
         setLoops(cluster.node(2), 1);
@@ -144,9 +214,12 @@ final class LinearizabilityIT {
         return OPERATIONS == 0 ? founders.subList(0, 2) : founders;
     }
 
+    private static ClusterPlan planOfProcesses() {
+        return ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied().withSettings(Trial.PROMPT_HINTS);
+    }
+
     private ClusterPlan plan() {
-        ClusterPlan plan =
-                ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied().withSettings(Trial.PROMPT_HINTS);
+        ClusterPlan plan = planOfProcesses();
         // The first newcomer is killed too.
         return OPERATIONS == 0 ? plan.inThisJvmExcept(victims.get(0), victims.get(1), FOUNDERS + 1) : plan;
     }
@@ -175,10 +248,11 @@ final class LinearizabilityIT {
                         cluster.operator().token(),
                         RATE);
         try (Porcupine started = new Porcupine(checker, options)) {
+            porcupine = started;
             clients = started;
             goOn("the start");
             faults.cause();
-            return clients.verdict("LinearizabilityIT: " + bucket);
+            return porcupine.verdict("LinearizabilityIT: " + bucket);
         }
     }
 
@@ -195,11 +269,11 @@ final class LinearizabilityIT {
         System.out.printf(
                 "LinearizabilityIT: the first collection ended after %d min%n",
                 TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - beganNanos));
-        clients.reuseKeysIdleFor(RIPENING);
+        porcupine.reuseKeysIdleFor(RIPENING);
         goOn(collected() + " records collected", OPERATIONS / 20);
         do {
             eachFault();
-        } while (answered() < OPERATIONS || clients.keysToReuse() > 0);
+        } while (answered() < OPERATIONS || porcupine.keysToReuse() > 0);
     }
 
     private long collected() {
@@ -299,7 +373,7 @@ final class LinearizabilityIT {
         changes.commitBesideCollection(staged, Patience.LIMIT);
         goOn(what);
         clients.pace(MOVING_RATE);
-        changes.awaitDone(Patience.LIMIT);
+        changes.awaitDone(DATA_LIMIT);
         clients.pace(RATE);
     }
 
@@ -311,7 +385,7 @@ final class LinearizabilityIT {
             clients.pace(RATE);
             goOn("a node recovers", OPERATIONS_PER_FAULT / 2);
             clients.pace(MOVING_RATE);
-            sparingly("no node recovers").until(this::isWhole);
+            sparingly("no node recovers").atMost(DATA_LIMIT).until(this::isWhole);
         }
         regainSpeed();
     }
@@ -352,8 +426,6 @@ final class LinearizabilityIT {
 
     /** Also gives the clients the nodes that have joined. */
     private long answered() throws IOException {
-        return clients.progress(
-                        cluster.nodes().stream().map(ClusterNode::clientAddress).toList())
-                .answered();
+        return clients.answered(cluster.nodes().stream().map(ClusterNode::clientAddress).toList());
     }
 }

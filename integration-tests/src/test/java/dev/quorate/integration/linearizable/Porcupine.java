@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * The Go program of {@code integration-tests/linearizability}: its clients run from the start, until it is asked for its verdict on their histories. A
  * {@link Budget} bounds how long one of their keys may stay unavailable at all nodes.
  */
-public final class Porcupine implements AutoCloseable {
+public final class Porcupine implements PacedClients, AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final DriverProcess clients;
@@ -62,7 +62,13 @@ public final class Porcupine implements AutoCloseable {
     /** @param unknown writes that may or may not have been applied */
     public record Progress(long answered, long unknown) {}
 
+    @Override
+    public long answered(List<String> endpoints) throws IOException {
+        return progress(endpoints).answered();
+    }
+
     /** Waits until each key that is unavailable now is served again. A fault must last until then, or it would end before a slow failover shows. */
+    @Override
     public void awaitTheEndOfOutages() {
         long beganNanos = System.nanoTime();
         await("the keys of late and failed operations are served")
@@ -75,6 +81,7 @@ public final class Porcupine implements AutoCloseable {
     }
 
     /** Prints how much of the budget is used, and names the next phase. */
+    @Override
     public void phase(String next) {
         budget.phase(next);
     }
@@ -98,6 +105,7 @@ public final class Porcupine implements AutoCloseable {
     }
 
     /** From now on the clients make at most so many operations a second. */
+    @Override
     public void pace(int rate) throws IOException {
         JsonObject step = new JsonObject();
         step.addProperty("rate", rate);

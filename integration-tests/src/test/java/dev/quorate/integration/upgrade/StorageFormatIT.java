@@ -1,5 +1,6 @@
 package dev.quorate.integration.upgrade;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -267,6 +268,34 @@ final class StorageFormatIT {
         assertThat(kvctl("incr", "gone", "--bucket", "quotas")).isEqualTo("1\n");
         kvctl("put", "set", "7", "--bucket", "quotas");
         assertThat(kvctl("get", "set", "--bucket", "quotas")).isEqualTo("7\n");
+    }
+
+    /**
+     * Commit COMMIT wrote one node, which was killed with {@code dan} and the move of {@code bob} only in its log. The index {@code by-note} has long sort
+     * keys, {@code by-tag} waits for a key with too many tags, and a fourth index was dropped.
+     */
+    @Test
+    void keepsTheIndexesAndLongSortKeysOfFormat12() throws Exception {
+        String shared = "k".repeat(600);
+        open("12-indexes", 1);
+
+        assertThat(kvctl("query", "p/", "--keys-only", "--bucket", "paths").lines())
+                .containsExactly("p/a", "p/" + shared + "1", "p/" + shared + "2", "p/" + shared + "3", "p/z");
+        assertThat(listedBy("by-city", "Oslo")).containsExactly("dan", "cat", "ann");
+        assertThat(listedBy("by-city", "Bergen")).containsExactly("bob");
+        assertThat(listedBy("by-note")).containsExactly("cat", "ann");
+        assertThat(kvctl("index", "ls")).contains("by-tag").doesNotContain("by-name");
+
+        kvctl("put", "ann", "{\"city\":\"Bergen\",\"age\":-1,\"tags\":[\"new\"]}", "--bucket", "users");
+        kvctl("delete", "crowded", "--bucket", "users");
+        kvctl("index", "create", "by-tag", "--bucket", "users", "--partition", "tags");
+        assertThat(listedBy("by-city", "Bergen")).containsExactly("ann", "bob");
+        assertThat(listedBy("by-tag", "new")).containsExactlyInAnyOrder("ann", "cat");
+    }
+
+    private List<String> listedBy(String... indexAndValues) {
+        Stream<String> command = Stream.of("index", "query", "--keys-only", "--bucket", "users");
+        return kvctl(Stream.concat(command, Stream.of(indexAndValues)).toArray(String[]::new)).lines().toList();
     }
 
     static void unpack(String format, Path into) throws IOException, InterruptedException {
