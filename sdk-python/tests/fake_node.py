@@ -44,10 +44,10 @@ class FakeNode:
         self.level = 11
         self.separator = b""  # This is that of the bucket "default".
         self.before_ring_is_sent = lambda: None
-        self.queries: list[pb.QueryRequest] = []
-        self.pages: list[pb.QueryResponse | str] = []  # Queries get these pages or reasons in turn, and then an unknown method.
+        self.queries: list[Any] = []
+        self.pages: list[Any] = []  # Queries, also of indexes, get these pages or reasons in turn, and then an unknown method.
         self.offers_queries = False  # Its greetings say this.
-        self.streamed_queries: list[pb.QueryRequest] = []
+        self.streamed_queries: list[Any] = []
         self.types: dict[str, int] = {}  # The node has these buckets beside "default" and "other".
         self.before_answer: Callable[[Any], object] = lambda outcome: None
 
@@ -64,6 +64,7 @@ class FakeNode:
                 "Scan": unary(self._scan, pb.ScanRequest),
                 "Changes": unary(self._changes, pb.ChangesRequest),
                 "Query": unary(self._query, pb.QueryRequest),
+                "QueryIndex": unary(self._query, pb.QueryIndexRequest),
             },
             "quorate.kv.v1.TopologyService": {"GetTopology": unary(self._topology, pb.GetTopologyRequest)},
         }
@@ -108,7 +109,7 @@ class FakeNode:
         entries = [{"key": key, "siblings": siblings} for key, siblings in self.siblings.items() if request.cursor]
         return pb.ChangesResponse(entries=entries, cursor=b"next")
 
-    def _query(self, request: pb.QueryRequest, context: grpc.ServicerContext) -> pb.QueryResponse:
+    def _query(self, request: object, context: grpc.ServicerContext) -> object:
         self.queries.append(request)
         if not self.pages:
             context.abort(grpc.StatusCode.UNIMPLEMENTED, "Method not found")
@@ -141,10 +142,10 @@ class FakeNode:
     def _apply(self, operation: Any) -> dict[str, object]:
         if operation.HasField("get"):
             return {"get": pb.GetResponse(siblings=self.siblings.get(operation.get.key), context=b"read")}
-        if operation.HasField("query"):
-            self.streamed_queries.append(operation.query)
+        if (kind := operation.WhichOneof("op")) in ("query", "query_index"):
+            self.streamed_queries.append(getattr(operation, kind))
             page = self.pages.pop(0)
-            return {"error": refusal(page)} if isinstance(page, str) else {"query": page}
+            return {"error": refusal(page)} if isinstance(page, str) else {kind: page}
         if self.refusals:
             return {"error": refusal(self.refusals.pop(0))}
         if operation.HasField("increment"):

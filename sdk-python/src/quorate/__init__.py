@@ -13,6 +13,8 @@ from ._aio import AsyncBucket, AsyncClient, AsyncPartition
 from ._blocking import Bucket, Client, Partition
 from ._codecs import BYTES, COUNTER, INTEGER, JSON, MAP, SET, TEXT, Codec, json_codec, latest, text_codec
 from ._errors import FailedAction, LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError
+from ._index import AsyncIndex, AsyncIndexQuery, Index, IndexPage, IndexQuery
+from ._index_request import IndexOptions, IndexRange, Operand
 from ._lease import AsyncLease, Lease
 from ._listener import CallEvent
 from ._options import Options, Settings
@@ -40,6 +42,8 @@ __all__ = [
     "ActionResult",
     "AsyncBucket",
     "AsyncClient",
+    "AsyncIndex",
+    "AsyncIndexQuery",
     "AsyncLease",
     "AsyncPartition",
     "AsyncPartitionQuery",
@@ -56,10 +60,16 @@ __all__ = [
     "Condition",
     "FailedAction",
     "IncrementResult",
+    "Index",
+    "IndexOptions",
+    "IndexPage",
+    "IndexQuery",
+    "IndexRange",
     "Lease",
     "LeaseHeldError",
     "LeaseLostError",
     "ManyKeysError",
+    "Operand",
     "Options",
     "Partition",
     "PartitionEntry",

@@ -17,10 +17,13 @@ from ._claim import Claim, holder_in
 from ._codecs import COUNTER, TEXT, Codec, Merged, decode, encode
 from ._creation import create
 from ._errors import QuorateError
+from ._index import AsyncIndex
 from ._keys import Key, key_bytes, key_text
 from ._lease import AsyncLease
 from ._many import for_each_key
 from ._options import (
+    DEFAULT_PAGE_LIMIT,
+    MAX_PAGE_SIZE,
     Options,
     Settings,
     check_count,
@@ -28,6 +31,7 @@ from ._options import (
     check_holder,
     check_listing_names,
     check_number,
+    check_page_limit,
     check_seconds,
     checked_options,
     checked_settings,
@@ -51,9 +55,6 @@ from ._types import LEASE, MEMBERS, read_for, resolve_empty_context, separator_o
 from ._update import DELETE, Change, Update
 from ._watch import AsyncWatch, Feed, Progress, hash_range
 from ._watch_position import WatchPosition, parse_cursor
-
-MAX_PAGE_SIZE = 1000
-DEFAULT_PAGE_LIMIT = 100
 
 
 class AsyncClient:
@@ -250,6 +251,10 @@ class AsyncBucket[T]:
             return PartitionKeys(self._name, encoded, await separator_of(self._sessions.current(), self._target(encoded, options)))
 
         return AsyncPartition(self, name, find_keys, self._delete_below)
+
+    def index(self, name: str) -> AsyncIndex[T]:
+        """Returns the handle for an index of this bucket. This sends no request."""
+        return AsyncIndex(self._sessions, self._name, self._codec, name, self._target)
 
     def query(
         self,
@@ -505,9 +510,7 @@ class AsyncPartition[T]:
     ) -> PartitionPage[T]:
         """Returns up to `limit` entries, and the cursor for the next ones."""
         check_listing_names("page", options, "cursor", *_QUERY_ARGUMENTS)
-        check_count("limit", limit)
-        if limit > MAX_PAGE_SIZE:
-            raise QuorateError("REQUEST_INVALID", f"the limit of a page is 1 to {MAX_PAGE_SIZE}, not {limit}; use query for more")
+        check_page_limit(limit)
         wanted = SortKeyRange(prefix, start, end, after)
         keys = await self._find_keys(options)
         bounds = wanted.within(keys)

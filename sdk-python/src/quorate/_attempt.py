@@ -14,14 +14,26 @@ from ._pulse import Pulse
 from ._retry import NOTHING_WRITTEN
 from ._windows import Windows
 
-#: The first six and the last two are also the names of the fields in the messages of a pipeline.
+#: The first seven and the last two are also the names of the fields in the messages of a pipeline.
 Operation = Literal[
-    "get", "put", "delete", "increment", "update_set", "query", "scan", "changes", "topology", "transact_write", "transact_get"
+    "get",
+    "put",
+    "delete",
+    "increment",
+    "update_set",
+    "query",
+    "query_index",
+    "scan",
+    "changes",
+    "topology",
+    "transact_write",
+    "transact_get",
 ]
 TRANSACTIONS = frozenset({"transact_write", "transact_get"})
+QUERIES = frozenset({"query", "query_index"})
 
 #: These may wait at their node for long, and so do not count towards the limit of its stream.
-UNLIMITED_OPERATIONS = frozenset({"query", "scan", "changes", "topology"})
+UNLIMITED_OPERATIONS = QUERIES | {"scan", "changes", "topology"}
 
 MAX_STREAMED_QUERY_KEYS = 128  #: A node takes no longer page in a stream.
 

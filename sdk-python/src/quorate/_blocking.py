@@ -6,13 +6,14 @@ from typing import Any, Self, Unpack, overload
 from . import _background as background
 from ._acquisition import acquire_blocking
 from ._actions import Item, Keys
-from ._aio import DEFAULT_PAGE_LIMIT, AsyncBucket, AsyncClient, AsyncPartition
+from ._aio import AsyncBucket, AsyncClient, AsyncPartition
 from ._codecs import TEXT, Codec, Merged
+from ._index import Index
 from ._keys import Key
 from ._lease import Lease
 from ._listener import notify
 from ._many import distinct_keys
-from ._options import Options, Settings, checked_settings
+from ._options import DEFAULT_PAGE_LIMIT, Options, Settings, checked_settings
 from ._partition_keys import SortKey
 from ._partition_results import PartitionEntry, PartitionPage, PartitionQuery
 from ._query import Query
@@ -253,6 +254,15 @@ class Bucket[T]:
             newest = room.page(limit=20, reverse=True)
         """
         return Partition(self._bucket.partition(name))
+
+    def index(self, name: str) -> Index[T]:
+        """Returns the handle for an index of this bucket, as "kvctl index create" has named it. This sends no request.
+
+        Example:
+            for entry in users.index("by-city").query("Oslo"):
+                print(entry.key, entry.value)
+        """
+        return Index(self._bucket.index(name))
 
     def query(
         self,

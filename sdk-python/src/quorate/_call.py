@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from google.protobuf.message import Message
 
 from . import _messages as pb
-from ._attempt import MAX_STREAMED_QUERY_KEYS, TRANSACTIONS, UNLIMITED_OPERATIONS, Attempt, Operation
+from ._attempt import MAX_STREAMED_QUERY_KEYS, QUERIES, TRANSACTIONS, UNLIMITED_OPERATIONS, Attempt, Operation
 from ._call_age import CallAge
 from ._errors import QuorateError
 from ._keys import BucketKey, key_text
@@ -121,7 +121,7 @@ class Call[Response: Message]:
             attempt.bypasses_limit = self.target.urgent or self.operation in UNLIMITED_OPERATIONS
             if self.operation in TRANSACTIONS:
                 attempt.keys = _key_count(self._request)
-            elif self.operation == "query":
+            elif self.operation in QUERIES:
                 attempt.short_query = _is_short_query(self._request)
             elif self.operation == "changes":
                 attempt.wait_seconds = _wait_seconds(self._request)
@@ -471,7 +471,9 @@ def _key_count(request: Message) -> int:
 
 
 def _is_short_query(request: Message) -> bool:
-    return isinstance(request, pb.QueryRequest) and not request.count_only and 0 < request.limit <= MAX_STREAMED_QUERY_KEYS
+    if not isinstance(request, pb.QueryRequest | pb.QueryIndexRequest):
+        return False
+    return not request.count_only and 0 < request.limit <= MAX_STREAMED_QUERY_KEYS
 
 
 def _wait_seconds(request: Message) -> float:

@@ -16,7 +16,7 @@ class CallEvent:
     Attributes:
         operation: "get", "put", "delete", "increment", "update_set", "transact_write", "transact_get", or "query" for one page of a query.
         bucket: The name of the bucket.
-        key: The key, the prefix of a query, or the first key of a transaction.
+        key: The key, the prefix of a query, or the first key of a transaction. For an index, it is the name and the operands.
             Bytes that are not UTF-8 are decoded with `surrogateescape`.
         started_at: When the call began, in the seconds of `time.time()`.
         duration: How many seconds it took.

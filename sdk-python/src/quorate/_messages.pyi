@@ -443,6 +443,55 @@ class QueryResponse(_message.Message):
     count: int
     def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., resume_after: _Optional[bytes] = ..., count: _Optional[int] = ...) -> None: ...
 
+class QueryIndexRequest(_message.Message):
+    __slots__ = ("bucket", "index", "equal", "start", "end", "start_exclusive", "end_inclusive", "prefix", "reverse", "limit", "keys_only", "page_token", "after", "count_only")
+    class Position(_message.Message):
+        __slots__ = ("key", "value")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: bytes
+        value: bytes
+        def __init__(self, key: _Optional[bytes] = ..., value: _Optional[bytes] = ...) -> None: ...
+    BUCKET_FIELD_NUMBER: _ClassVar[int]
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    EQUAL_FIELD_NUMBER: _ClassVar[int]
+    START_FIELD_NUMBER: _ClassVar[int]
+    END_FIELD_NUMBER: _ClassVar[int]
+    START_EXCLUSIVE_FIELD_NUMBER: _ClassVar[int]
+    END_INCLUSIVE_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    REVERSE_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    KEYS_ONLY_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    COUNT_ONLY_FIELD_NUMBER: _ClassVar[int]
+    bucket: str
+    index: str
+    equal: _containers.RepeatedScalarFieldContainer[bytes]
+    start: bytes
+    end: bytes
+    start_exclusive: bool
+    end_inclusive: bool
+    prefix: bytes
+    reverse: bool
+    limit: int
+    keys_only: bool
+    page_token: bytes
+    after: QueryIndexRequest.Position
+    count_only: bool
+    def __init__(self, bucket: _Optional[str] = ..., index: _Optional[str] = ..., equal: _Optional[_Iterable[bytes]] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., start_exclusive: _Optional[bool] = ..., end_inclusive: _Optional[bool] = ..., prefix: _Optional[bytes] = ..., reverse: _Optional[bool] = ..., limit: _Optional[int] = ..., keys_only: _Optional[bool] = ..., page_token: _Optional[bytes] = ..., after: _Optional[_Union[QueryIndexRequest.Position, _Mapping]] = ..., count_only: _Optional[bool] = ...) -> None: ...
+
+class QueryIndexResponse(_message.Message):
+    __slots__ = ("entries", "next_page_token", "count")
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    entries: _containers.RepeatedCompositeFieldContainer[ScanResponse.Entry]
+    next_page_token: bytes
+    count: int
+    def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., next_page_token: _Optional[bytes] = ..., count: _Optional[int] = ...) -> None: ...
+
 class ChangesRequest(_message.Message):
     __slots__ = ("bucket", "prefix", "cursor", "wait", "first_hash", "last_hash", "with_locks")
     BUCKET_FIELD_NUMBER: _ClassVar[int]
@@ -478,7 +527,7 @@ class ChangesResponse(_message.Message):
 class PipelineRequest(_message.Message):
     __slots__ = ("operations",)
     class Operation(_message.Message):
-        __slots__ = ("id", "timeout", "get", "put", "delete", "increment", "update_set", "transact_write", "transact_get", "query")
+        __slots__ = ("id", "timeout", "get", "put", "delete", "increment", "update_set", "transact_write", "transact_get", "query", "query_index")
         ID_FIELD_NUMBER: _ClassVar[int]
         TIMEOUT_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
@@ -489,6 +538,7 @@ class PipelineRequest(_message.Message):
         TRANSACT_WRITE_FIELD_NUMBER: _ClassVar[int]
         TRANSACT_GET_FIELD_NUMBER: _ClassVar[int]
         QUERY_FIELD_NUMBER: _ClassVar[int]
+        QUERY_INDEX_FIELD_NUMBER: _ClassVar[int]
         id: int
         timeout: Duration
         get: GetRequest
@@ -499,7 +549,8 @@ class PipelineRequest(_message.Message):
         transact_write: TransactWriteRequest
         transact_get: TransactGetRequest
         query: QueryRequest
-        def __init__(self, id: _Optional[int] = ..., timeout: _Optional[_Union[Duration, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., increment: _Optional[_Union[IncrementRequest, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetRequest, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteRequest, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetRequest, _Mapping]] = ..., query: _Optional[_Union[QueryRequest, _Mapping]] = ...) -> None: ...
+        query_index: QueryIndexRequest
+        def __init__(self, id: _Optional[int] = ..., timeout: _Optional[_Union[Duration, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., increment: _Optional[_Union[IncrementRequest, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetRequest, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteRequest, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetRequest, _Mapping]] = ..., query: _Optional[_Union[QueryRequest, _Mapping]] = ..., query_index: _Optional[_Union[QueryIndexRequest, _Mapping]] = ...) -> None: ...
     OPERATIONS_FIELD_NUMBER: _ClassVar[int]
     operations: _containers.RepeatedCompositeFieldContainer[PipelineRequest.Operation]
     def __init__(self, operations: _Optional[_Iterable[_Union[PipelineRequest.Operation, _Mapping]]] = ...) -> None: ...
@@ -528,7 +579,7 @@ class PipelineResponse(_message.Message):
         queries: bool
         def __init__(self, node: _Optional[str] = ..., boot: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., loops: _Optional[int] = ..., loop: _Optional[int] = ..., pings: _Optional[bool] = ..., transactions: _Optional[bool] = ..., queries: _Optional[bool] = ...) -> None: ...
     class Outcome(_message.Message):
-        __slots__ = ("id", "get", "put", "delete", "error", "increment", "update_set", "transact_write", "transact_get", "query")
+        __slots__ = ("id", "get", "put", "delete", "error", "increment", "update_set", "transact_write", "transact_get", "query", "query_index")
         ID_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
         PUT_FIELD_NUMBER: _ClassVar[int]
@@ -539,6 +590,7 @@ class PipelineResponse(_message.Message):
         TRANSACT_WRITE_FIELD_NUMBER: _ClassVar[int]
         TRANSACT_GET_FIELD_NUMBER: _ClassVar[int]
         QUERY_FIELD_NUMBER: _ClassVar[int]
+        QUERY_INDEX_FIELD_NUMBER: _ClassVar[int]
         id: int
         get: GetResponse
         put: PutResponse
@@ -549,7 +601,8 @@ class PipelineResponse(_message.Message):
         transact_write: TransactWriteResponse
         transact_get: TransactGetResponse
         query: QueryResponse
-        def __init__(self, id: _Optional[int] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteResponse, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetResponse, _Mapping]] = ..., query: _Optional[_Union[QueryResponse, _Mapping]] = ...) -> None: ...
+        query_index: QueryIndexResponse
+        def __init__(self, id: _Optional[int] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ..., transact_write: _Optional[_Union[TransactWriteResponse, _Mapping]] = ..., transact_get: _Optional[_Union[TransactGetResponse, _Mapping]] = ..., query: _Optional[_Union[QueryResponse, _Mapping]] = ..., query_index: _Optional[_Union[QueryIndexResponse, _Mapping]] = ...) -> None: ...
     GREETING_FIELD_NUMBER: _ClassVar[int]
     OUTCOMES_FIELD_NUMBER: _ClassVar[int]
     LOAD_FIELD_NUMBER: _ClassVar[int]

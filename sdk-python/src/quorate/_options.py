@@ -7,10 +7,13 @@ from collections.abc import Mapping
 from typing import Any, Literal, TypedDict, cast
 
 from . import _messages as pb
+from ._errors import QuorateError
 from ._listener import Listener
 
 MAX_SECONDS = 10**9
 MAX_COUNT = 2**31 - 1
+MAX_PAGE_SIZE = 1000
+DEFAULT_PAGE_LIMIT = 100
 MAX_HOLDER_BYTES = 256
 CONSISTENCIES = {
     None: pb.CONSISTENCY_UNSPECIFIED,
@@ -140,6 +143,12 @@ def check_count(name: str, value: object) -> None:
         raise TypeError(f"{name} must be a whole number, not {value!r}")
     if not 1 <= value <= MAX_COUNT:
         raise ValueError(f"{name} must be from 1 to {MAX_COUNT}, not {value}")
+
+
+def check_page_limit(limit: int) -> None:
+    check_count("limit", limit)
+    if limit > MAX_PAGE_SIZE:
+        raise QuorateError("REQUEST_INVALID", f"the limit of a page is 1 to {MAX_PAGE_SIZE}, not {limit}; use query for more")
 
 
 def check_number(name: str, value: object) -> None:

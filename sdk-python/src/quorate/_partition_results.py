@@ -7,7 +7,7 @@ from typing import Any
 from . import _background as background
 from ._partition_keys import PartitionKeys, SortKey
 from ._query import AsyncQuery
-from ._results import Versioned
+from ._results import Versioned, page_to_dict
 
 type Begin[T] = Callable[[], Coroutine[Any, Any, tuple[PartitionKeys, AsyncQuery[T]]]]
 
@@ -42,7 +42,7 @@ class PartitionPage[T]:
 
     def to_dict(self) -> dict[str, Any]:
         """Returns the entries and the cursor, if there is one, in a form that `json.dumps` and web frameworks take."""
-        return {"entries": [entry.to_dict() for entry in self.entries]} | ({"cursor": self.cursor} if self.cursor else {})
+        return page_to_dict(self.entries, self.cursor)
 
 
 class PartitionQuery[T](Iterable[PartitionEntry[T]]):

@@ -40,6 +40,7 @@ _PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
 _ROUTES_BY_SHARE = ("quorate-routing", "share")
 _UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
     "query": ("/quorate.kv.v1.KvService/Query", pb.QueryResponse),
+    "query_index": ("/quorate.kv.v1.KvService/QueryIndex", pb.QueryIndexResponse),
     "transact_write": ("/quorate.kv.v1.KvService/TransactWrite", pb.TransactWriteResponse),
     "transact_get": ("/quorate.kv.v1.KvService/TransactGet", pb.TransactGetResponse),
     "scan": ("/quorate.kv.v1.KvService/Scan", pb.ScanResponse),
@@ -236,7 +237,7 @@ class Pipeline:
                 attempt.extra_millis = attempt.windows.extra_millis(delay_millis)
                 attempt.until = attempt.windows.until
                 attempt.overdue_at = now + PATIENCE_SECONDS + attempt.extra_millis / 1000
-            elif attempt.operation in ("get", "query"):
+            elif attempt.operation in ("get", "query", "query_index"):
                 attempt.overdue_at = overdue_at  # A page of a scan or a watch takes long at a healthy node too.
             elif attempt.operation in TRANSACTIONS:
                 attempt.overdue_at = overdue_at + transfer_millis(attempt.size, state.request_bytes, len(state.ring.members)) / 1000

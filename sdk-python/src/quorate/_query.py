@@ -1,4 +1,4 @@
-"""Reads the keys of one partition key in order, page by page."""
+"""Reads the keys of one partition key or index in order, page by page."""
 
 import math
 from collections import deque
@@ -19,7 +19,12 @@ class QueryPages[T]:
     """
 
     def __init__(
-        self, sessions: Sessions, codec: Codec[T] | Merged[T], request: pb.QueryRequest, new_target: Callable[[], Target], limit: int | None
+        self,
+        sessions: Sessions,
+        codec: Codec[T] | Merged[T],
+        request: pb.QueryRequest | pb.QueryIndexRequest,
+        new_target: Callable[[], Target],
+        limit: int | None,
     ) -> None:
         self._sessions = sessions
         self._codec = codec
@@ -29,6 +34,7 @@ class QueryPages[T]:
         self._wanted = limit or math.inf  # The limit leaves so many keys to later pages.
         self._has_more = True
         self._separator = b""
+        self.rest = b""  #: The range goes on behind this key or token, also if the limit is reached. It is empty at the end.
 
     @property
     def needs_page(self) -> bool:
@@ -46,17 +52,23 @@ class QueryPages[T]:
     async def read_page(self) -> None:
         self._entries = deque((await self._next_page()).entries)
 
-    async def _next_page(self) -> pb.QueryResponse:
+    async def _next_page(self) -> pb.QueryResponse | pb.QueryIndexResponse:
         self._request.limit = int(min(self._request.limit, self._wanted))
-        call: Call[pb.QueryResponse] = Call("query", self._request, self._new_target())
-        session = self._sessions.current()
-        page = await session.run(call)
-        if placement := session.state.ring.buckets.get(call.target.bucket):
+        session, target = self._sessions.current(), self._new_target()
+        page: pb.QueryResponse | pb.QueryIndexResponse
+        if isinstance(self._request, pb.QueryRequest):
+            of_partition: Call[pb.QueryResponse] = Call("query", self._request, target)
+            page = await session.run(of_partition)
+            self.rest = self._request.after = page.resume_after
+        else:
+            of_index: Call[pb.QueryIndexResponse] = Call("query_index", self._request, target)
+            page = await session.run(of_index)
+            self.rest = self._request.page_token = page.next_page_token
+        if placement := session.state.ring.buckets.get(target.bucket):
             self._separator = placement.separator
         self._wanted -= len(page.entries)
-        self._request.after = page.resume_after
         # A page that covers only deleted keys is empty, and is not the end.
-        self._has_more = bool(page.resume_after) and self._wanted > 0
+        self._has_more = bool(self.rest) and self._wanted > 0
         return page
 
     def take(self) -> Versioned[T] | None:

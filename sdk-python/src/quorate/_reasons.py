@@ -18,6 +18,8 @@ Reason = Literal[
     "CONTEXT_REQUIRED",
     "CURSOR_EXPIRED",
     "DEADLINE",
+    "INDEX_NOT_FOUND",
+    "INDEX_NOT_READY",
     "INTERNAL",
     "INTERRUPTED",
     "JOIN_REFUSED",

@@ -188,10 +188,18 @@ class Versioned[T]:
             return {"key": self.key}
         return {"key": self.key, "partitionKey": self.partition_key, "sortKey": self.sort_key}
 
+    def _stored_value(self) -> bytes:
+        self._require_values()
+        return self._stored[0]
+
     def _require_values(self) -> None:
         """An entry without values must not answer None, which would mean that the key is absent."""
         if self._keys_only:
             raise QuorateError("REQUEST_INVALID", "a scan or query with keys_only reads no values; omit it, or read this key", self.key)
+
+
+def page_to_dict[T](entries: Sequence[Versioned[T]], cursor: str | None) -> dict[str, Any]:
+    return {"entries": [entry.to_dict() for entry in entries]} | ({"cursor": cursor} if cursor else {})
 
 
 def _for_json(value: object) -> object:

@@ -35,6 +35,8 @@ NOTHING_WRITTEN = frozenset(
         "CONTEXT_INVALID",
         "CONTEXT_REQUIRED",
         "CURSOR_EXPIRED",
+        "INDEX_NOT_FOUND",
+        "INDEX_NOT_READY",
         "KEY_EMPTY",
         "KEY_TOO_LARGE",
         "NODE_DRAINING",

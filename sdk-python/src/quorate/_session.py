@@ -23,6 +23,7 @@ from ._tasks import Tasks
 
 MAX_REQUEST_BYTES = 2 << 20
 REFRESH_PAUSE_SECONDS = 0.25
+INDEXES_LEVEL = 12
 OLDEST_LEVEL = 11  #: Nodes of a lower level may ignore the fields that they do not know.
 OLDEST_RELEASE = "1.4.0"  #: This release raises a cluster of any lower level to that one.
 NEXT_RELEASE = "1.5.0"  #: This release has the level above it.
@@ -55,6 +56,8 @@ class Session:
                 await self.require_level(OLDEST_LEVEL, "this SDK needs", target.deadline)
             if call.operation == "query" and not self.state.ring.has_separator(target.bucket):
                 await self.fetch_ring(target.deadline)  # The bucket was probably created since.
+            elif call.operation == "query_index":
+                await self.require_level(INDEXES_LEVEL, "indexes need", target.deadline)
             response = await call.run(self._router)
         except QuorateError as error:
             if name_keys:
@@ -127,7 +130,7 @@ class Session:
             return
         duration = time.monotonic() - began
         event = CallEvent(
-            operation=operation,
+            operation="query" if operation == "query_index" else operation,
             bucket=target.bucket,
             key=key_text(target.key),
             started_at=time.time() - duration,
