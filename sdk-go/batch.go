@@ -55,6 +55,8 @@ func (b *batch) add(id uint64, request proto.Message, timeout time.Duration) {
 		operation.Op = &kvpb.PipelineRequest_Operation_TransactGet{TransactGet: request}
 	case *kvpb.QueryRequest:
 		operation.Op = &kvpb.PipelineRequest_Operation_Query{Query: request}
+	case *kvpb.QueryIndexRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_QueryIndex{QueryIndex: request}
 	}
 	b.count++
 }

@@ -150,7 +150,7 @@ func (c *call) prepare(ctx context.Context) *Error {
 	}
 	// A client whose calls are all refused here would never hear of an upgrade, so it asks again.
 	// The level is 0 until the first ring.
-	needed := levelFor(c.request)
+	needed, features := levelFor(c.request)
 	if known := c.client.ring.Load(); known.level < needed || c.queriesNewBucket(known) {
 		if err, failed := errors.AsType[*Error](c.client.fetchRing(ctx, known, nil)); failed {
 			return err
@@ -160,8 +160,8 @@ func (c *call) prepare(ctx context.Context) *Error {
 		return newError(ReasonNotBuilt, "the cluster has level %d, and this SDK needs level %d; nothing was sent. "+
 			"Install Quorate %s on all nodes, and run 'kvctl cluster upgrade'", level, oldestLevel, oldestRelease)
 	} else if level < needed {
-		return newError(ReasonNotBuilt, "the cluster has level %d, and IfValue, AtLeast, AtMost, KeepTTL and WhileHeld need level %d; "+
-			"nothing was sent. Install a release after %s on all nodes, and run 'kvctl cluster upgrade'", level, needed, oldestRelease)
+		return newError(ReasonNotBuilt, "the cluster has level %d, and %s need level %d; "+
+			"nothing was sent. Install a release after %s on all nodes, and run 'kvctl cluster upgrade'", level, features, needed, oldestRelease)
 	}
 	return nil
 }

@@ -40,9 +40,23 @@ func (e PartitionEntry[T]) MarshalJSON() ([]byte, error) {
 
 // String shows the key, the sort key and the decoded value, or why that cannot be decoded.
 func (e PartitionEntry[T]) String() string {
-	text, err := e.EntryJSON()
+	return showEntry(e.Key, e)
+}
+
+// MarshalJSON writes what [Versioned.EntryJSON] returns. A struct that embeds an entry inherits this method.
+func (e IndexEntry[T]) MarshalJSON() ([]byte, error) {
+	return e.EntryJSON()
+}
+
+// String shows the key and the decoded value, or why that cannot be decoded.
+func (e IndexEntry[T]) String() string {
+	return showEntry(e.Key, e)
+}
+
+func showEntry(key string, entry json.Marshaler) string {
+	text, err := entry.MarshalJSON()
 	if err != nil {
-		return fmt.Sprintf(`{"key":%q,"error":%q}`, e.Key, err)
+		return fmt.Sprintf(`{"key":%q,"error":%q}`, key, err)
 	}
 	return string(text)
 }

@@ -28,6 +28,7 @@ type fakeNode struct {
 	refusesTopology func() bool
 	scan            func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
 	query           func(*kvpb.QueryRequest) (*kvpb.QueryResponse, error)
+	queryIndex      func(*kvpb.QueryIndexRequest) (*kvpb.QueryIndexResponse, error)
 	changes         func(*kvpb.ChangesRequest) (*kvpb.ChangesResponse, error)
 	// withholdsChanges gets the context of each call for changes, which then fails.
 	withholdsChanges func(context.Context)
@@ -92,6 +93,8 @@ func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 		return servePage(stream, f.changes)
 	case queryMethod:
 		return servePage(stream, f.query)
+	case indexMethod:
+		return servePage(stream, f.queryIndex)
 	}
 	return f.servePipeline(stream)
 }

@@ -31,7 +31,7 @@ const (
 	OperationDelete    Operation = "delete"
 	OperationIncrement Operation = "increment"
 	OperationUpdateSet Operation = "update_set"
-	// OperationQuery is one page of a query. Its key is the prefix.
+	// OperationQuery is one page of a query. Its key is the prefix, or an index's name and the operands.
 	OperationQuery Operation = "query"
 	// OperationTransactWrite and OperationTransactGet have the bucket and the key of their first item.
 	OperationTransactWrite Operation = "transact_write"
@@ -66,7 +66,7 @@ func operationOf(request proto.Message) Operation {
 		return OperationIncrement
 	case *kvpb.UpdateSetRequest:
 		return OperationUpdateSet
-	case *kvpb.QueryRequest:
+	case *kvpb.QueryRequest, *kvpb.QueryIndexRequest:
 		return OperationQuery
 	case *kvpb.TransactWriteRequest:
 		return OperationTransactWrite

@@ -1,7 +1,6 @@
 package quorate
 
 import (
-	"cmp"
 	"context"
 	"iter"
 )
@@ -68,9 +67,9 @@ func (p Partition[T]) Query(ctx context.Context, options PartitionOptions) iter.
 // Page returns up to Limit entries, and the cursor for the next ones. An empty cursor gives the first page.
 // That of another bucket, partition key or direction fails with [ReasonRequestInvalid].
 func (p Partition[T]) Page(ctx context.Context, options PartitionOptions, cursor string) (PartitionPage[T], error) {
-	limit := cmp.Or(options.Limit, defaultPageLimit)
-	if limit < 1 || limit > maxPageSize {
-		return PartitionPage[T]{}, invalidRequest(p.name, "the limit of a page is 1 to %d, not %d; use Query for more", maxPageSize, limit)
+	limit, err := pageLimit(p.name, options.Limit)
+	if err != nil {
+		return PartitionPage[T]{}, err
 	}
 	keys, whole, err := p.wholeKeys(ctx, options)
 	if err == nil && cursor != "" {

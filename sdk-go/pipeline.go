@@ -20,6 +20,7 @@ const (
 	pipelineMethod = "/quorate.kv.v1.KvService/Pipeline"
 	scanMethod     = "/quorate.kv.v1.KvService/Scan"
 	queryMethod    = "/quorate.kv.v1.KvService/Query"
+	indexMethod    = "/quorate.kv.v1.KvService/QueryIndex"
 	changesMethod  = "/quorate.kv.v1.KvService/Changes"
 	topologyMethod = "/quorate.kv.v1.TopologyService/GetTopology"
 
@@ -175,11 +176,11 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 		a.becomeOverdueAsRead(roundTrip)
 	case *kvpb.QueryRequest:
 		a.becomeOverdueAsRead(roundTrip)
-		if p.takesQueries && !request.GetCountOnly() && request.GetLimit() <= maxStreamedQueryKeys {
-			p.addOperation(p.lastID, a, request, timeout)
-		} else {
-			p.invoke(p.lastID, a, queryMethod, request, &kvpb.QueryResponse{})
-		}
+		p.addQuery(a, request, timeout, queryMethod, &kvpb.QueryResponse{})
+		return true
+	case *kvpb.QueryIndexRequest:
+		a.becomeOverdueAsRead(roundTrip)
+		p.addQuery(a, request, timeout, indexMethod, &kvpb.QueryIndexResponse{})
 		return true
 	case *kvpb.TransactWriteRequest, *kvpb.TransactGetRequest:
 		a.becomeOverdueAsTransaction(roundTrip + time.Duration(transfer)*time.Millisecond)
@@ -213,6 +214,15 @@ func (p *pipeline) add(a *attempt, roundTrip time.Duration, transfer int64) bool
 	}
 	p.addOperation(p.lastID, a, request, timeout)
 	return true
+}
+
+// addQuery sends a short page in the stream if the node offers that, and any other as a call of the method.
+func (p *pipeline) addQuery(a *attempt, request queryRequest, timeout time.Duration, method string, response proto.Message) {
+	if p.takesQueries && !request.GetCountOnly() && request.GetLimit() <= maxStreamedQueryKeys {
+		p.addOperation(p.lastID, a, request, timeout)
+	} else {
+		p.invoke(p.lastID, a, method, request, response)
+	}
 }
 
 // addTransaction gives a claimed transaction or atomic read an operation or a unary call.
@@ -407,6 +417,8 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 			a.finish(p.boot, result.TransactGet, nil)
 		case *kvpb.PipelineResponse_Outcome_Query:
 			a.finish(p.boot, result.Query, nil)
+		case *kvpb.PipelineResponse_Outcome_QueryIndex:
+			a.finish(p.boot, result.QueryIndex, nil)
 		default:
 			a.finish(p.boot, nil, statusError(p.node.address, answer.GetError(), ReasonUnknown))
 		}

@@ -46,11 +46,21 @@ func (b Bucket[T]) Query(ctx context.Context, prefix string, options QueryOption
 				yield(Versioned[T]{}, err)
 				return
 			}
-			separator := b.client.ring.Load().separator(b.name)
-			for _, entry := range page.GetEntries() {
-				if !yield(newEntry(b.codec, entry, separator, options.KeysOnly), nil) {
+			for entry := range b.entriesOf(page, options.KeysOnly) {
+				if !yield(entry, nil) {
 					return
 				}
+			}
+		}
+	}
+}
+
+func (b Bucket[T]) entriesOf(page *kvpb.QueryResponse, keysOnly bool) iter.Seq[Versioned[T]] {
+	return func(yield func(Versioned[T]) bool) {
+		separator := b.client.ring.Load().separator(b.name)
+		for _, entry := range page.GetEntries() {
+			if !yield(newEntry(b.codec, entry, separator, keysOnly)) {
+				return
 			}
 		}
 	}
@@ -59,9 +69,18 @@ func (b Bucket[T]) Query(ctx context.Context, prefix string, options QueryOption
 // count has the nodes count the keys. Those of version 1.4.0 list them all the same.
 func (b Bucket[T]) count(ctx context.Context, prefix string, options QueryOptions) (int, error) {
 	options.KeysOnly = true
-	count, limit := 0, cmp.Or(options.Limit, math.MaxInt)
+	return countPages(options.Limit, func(countOnly bool) queryPages {
+		return b.queryPages(ctx, prefix, options, countOnly)
+	})
+}
+
+// queryPages yields the pages of a query, and ends at its first error.
+type queryPages = iter.Seq2[*kvpb.QueryResponse, error]
+
+func countPages(limit int, pages func(countOnly bool) queryPages) (int, error) {
+	count, limit := 0, cmp.Or(limit, math.MaxInt)
 	// A node that counts ignores the limit, so a limit of one page is reached sooner by listing.
-	for page, err := range b.queryPages(ctx, prefix, options, limit > maxPageSize) {
+	for page, err := range pages(limit > maxPageSize) {
 		if err != nil {
 			return 0, err
 		}
@@ -74,17 +93,25 @@ func keysOfPage(page *kvpb.QueryResponse) int {
 	return int(page.GetCount()) + len(page.GetEntries())
 }
 
-func (b Bucket[T]) queryPages(
-	ctx context.Context, prefix string, options QueryOptions, countOnly bool,
-) iter.Seq2[*kvpb.QueryResponse, error] {
+func (b Bucket[T]) queryPages(ctx context.Context, prefix string, options QueryOptions, countOnly bool) queryPages {
+	if err := b.checkQuery(prefix, options); err != nil {
+		return failedPages(err)
+	}
+	return followPages([]byte(options.After), options.Limit, options.PageSize, func(after []byte, limit uint32) (*kvpb.QueryResponse, error) {
+		return b.queryPage(ctx, prefix, options, after, limit, countOnly)
+	})
+}
+
+func failedPages(err error) queryPages {
+	return func(yield func(*kvpb.QueryResponse, error) bool) { yield(nil, err) }
+}
+
+// followPages fetches the pages behind a key or a token, and asks only for what the limit leaves.
+func followPages(first []byte, limit, pageSize int, fetch func(after []byte, limit uint32) (*kvpb.QueryResponse, error)) queryPages {
 	return func(yield func(*kvpb.QueryResponse, error) bool) {
-		if err := b.checkQuery(prefix, options); err != nil {
-			yield(nil, err)
-			return
-		}
-		after := []byte(options.After)
-		for wanted := cmp.Or(options.Limit, math.MaxInt); wanted > 0; {
-			page, err := b.queryPage(ctx, prefix, options, after, wanted, countOnly)
+		after := first
+		for wanted := cmp.Or(limit, math.MaxInt); wanted > 0; {
+			page, err := fetch(after, uint32(min(wanted, cmp.Or(pageSize, maxPageSize), maxPageSize)))
 			if !yield(page, err) || err != nil {
 				return
 			}
@@ -95,6 +122,15 @@ func (b Bucket[T]) queryPages(
 			wanted -= keysOfPage(page)
 		}
 	}
+}
+
+// pageLimit returns the limit for the method Page of a handle.
+func pageLimit(name string, given int) (int, error) {
+	limit := cmp.Or(given, defaultPageLimit)
+	if limit < 1 || limit > maxPageSize {
+		return 0, invalidRequest(name, "the limit of a page is 1 to %d, not %d; use Query for more", maxPageSize, limit)
+	}
+	return limit, nil
 }
 
 func (b Bucket[T]) checkQuery(prefix string, options QueryOptions) error {
@@ -110,7 +146,7 @@ func (b Bucket[T]) checkQuery(prefix string, options QueryOptions) error {
 }
 
 func (b Bucket[T]) queryPage(
-	ctx context.Context, prefix string, options QueryOptions, after []byte, wanted int, countOnly bool,
+	ctx context.Context, prefix string, options QueryOptions, after []byte, limit uint32, countOnly bool,
 ) (*kvpb.QueryResponse, error) {
 	fetch := b.newCall(prefix, &kvpb.QueryRequest{
 		Bucket:    b.name,
@@ -119,7 +155,7 @@ func (b Bucket[T]) queryPage(
 		End:       []byte(options.End),
 		After:     after,
 		Reverse:   options.Reverse,
-		Limit:     uint32(min(wanted, cmp.Or(options.PageSize, maxPageSize), maxPageSize)),
+		Limit:     limit,
 		KeysOnly:  options.KeysOnly,
 		CountOnly: countOnly,
 		Options:   b.With(Options{Mode: Strict}).readOptions(),

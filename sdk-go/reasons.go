@@ -10,6 +10,8 @@ const (
 	ReasonContextRequired        = "CONTEXT_REQUIRED"
 	ReasonCursorExpired          = "CURSOR_EXPIRED"
 	ReasonDeadline               = "DEADLINE"
+	ReasonIndexNotFound          = "INDEX_NOT_FOUND"
+	ReasonIndexNotReady          = "INDEX_NOT_READY"
 	ReasonInternal               = "INTERNAL"
 	ReasonKeyEmpty               = "KEY_EMPTY"
 	ReasonKeyTooLarge            = "KEY_TOO_LARGE"
@@ -64,7 +66,8 @@ func nothingWritten(reason string) bool {
 		ReasonNodeStarting, ReasonNotBuilt, ReasonNotEnoughReplicasAlive, ReasonOverloaded,
 		ReasonPreconditionFailed, ReasonQuorumInvalid, ReasonRecordCorrupt, ReasonRequestInvalid,
 		ReasonRightMissing, ReasonStorageFull, ReasonTokenUnknown, ReasonTooManySiblings,
-		ReasonValueTooLarge, ReasonWrongBucketType, ReasonCursorExpired, ReasonChangesOff:
+		ReasonValueTooLarge, ReasonWrongBucketType, ReasonCursorExpired, ReasonChangesOff,
+		ReasonIndexNotFound, ReasonIndexNotReady:
 		return true
 	}
 	return false

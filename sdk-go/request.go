@@ -19,16 +19,29 @@ const oldestRelease = "1.4.0"
 // transaction. A node of a lower one may ignore them, and write.
 const valueConditionsLevel = 12
 
-// levelFor returns the lowest cluster level at which the request may be sent.
-func levelFor(request proto.Message) uint32 {
+// indexesLevel is the cluster level from which all nodes know indexes.
+const indexesLevel = 12
+
+// levelFor returns the lowest cluster level at which the request may be sent, and what needs that level.
+func levelFor(request proto.Message) (level uint32, features string) {
+	if _, ok := request.(*kvpb.QueryIndexRequest); ok {
+		return indexesLevel, "indexes"
+	}
 	commit, _ := request.(*kvpb.TransactWriteRequest)
 	for _, action := range commit.GetActions() {
 		_, ifValue := action.GetCondition().(*kvpb.TransactWriteRequest_Action_IfValue)
 		if ifValue || action.AtLeast != nil || action.AtMost != nil || action.GetKeepTtl() {
-			return valueConditionsLevel
+			return valueConditionsLevel, "IfValue, AtLeast, AtMost, KeepTTL and WhileHeld"
 		}
 	}
-	return oldestLevel
+	return oldestLevel, "all calls"
+}
+
+// queryRequest is the request for a page of a partition key or of an index.
+type queryRequest interface {
+	proto.Message
+	GetLimit() uint32
+	GetCountOnly() bool
 }
 
 // writeRequest is the request of a put, a delete, an increment or a change of a set.
@@ -83,7 +96,7 @@ func isCommit(request proto.Message) bool {
 // does not count towards the limit of the stream.
 func isUnlimited(request proto.Message) bool {
 	switch request.(type) {
-	case *kvpb.ChangesRequest, *kvpb.ScanRequest, *kvpb.QueryRequest, *kvpb.GetTopologyRequest:
+	case *kvpb.ChangesRequest, *kvpb.ScanRequest, *kvpb.QueryRequest, *kvpb.QueryIndexRequest, *kvpb.GetTopologyRequest:
 		return true
 	}
 	return false

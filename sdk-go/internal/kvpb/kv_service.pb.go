@@ -1740,6 +1740,244 @@ func (x *QueryResponse) GetCount() uint64 {
 	return 0
 }
 
+type QueryIndexRequest struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Bucket         string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Index          string                 `protobuf:"bytes,2,opt,name=index,proto3" json:"index,omitempty"`
+	Equal          [][]byte               `protobuf:"bytes,3,rep,name=equal,proto3" json:"equal,omitempty"`
+	Start          []byte                 `protobuf:"bytes,4,opt,name=start,proto3,oneof" json:"start,omitempty"`
+	End            []byte                 `protobuf:"bytes,5,opt,name=end,proto3,oneof" json:"end,omitempty"`
+	StartExclusive bool                   `protobuf:"varint,6,opt,name=start_exclusive,json=startExclusive,proto3" json:"start_exclusive,omitempty"`
+	EndInclusive   bool                   `protobuf:"varint,7,opt,name=end_inclusive,json=endInclusive,proto3" json:"end_inclusive,omitempty"`
+	Prefix         []byte                 `protobuf:"bytes,8,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Reverse        bool                   `protobuf:"varint,9,opt,name=reverse,proto3" json:"reverse,omitempty"`
+	Limit          uint32                 `protobuf:"varint,10,opt,name=limit,proto3" json:"limit,omitempty"`
+	KeysOnly       bool                   `protobuf:"varint,11,opt,name=keys_only,json=keysOnly,proto3" json:"keys_only,omitempty"`
+	// Types that are valid to be assigned to Resume:
+	//
+	//	*QueryIndexRequest_PageToken
+	//	*QueryIndexRequest_After
+	Resume        isQueryIndexRequest_Resume `protobuf_oneof:"resume"`
+	CountOnly     bool                       `protobuf:"varint,14,opt,name=count_only,json=countOnly,proto3" json:"count_only,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueryIndexRequest) Reset() {
+	*x = QueryIndexRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueryIndexRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueryIndexRequest) ProtoMessage() {}
+
+func (x *QueryIndexRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueryIndexRequest.ProtoReflect.Descriptor instead.
+func (*QueryIndexRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *QueryIndexRequest) GetBucket() string {
+	if x != nil {
+		return x.Bucket
+	}
+	return ""
+}
+
+func (x *QueryIndexRequest) GetIndex() string {
+	if x != nil {
+		return x.Index
+	}
+	return ""
+}
+
+func (x *QueryIndexRequest) GetEqual() [][]byte {
+	if x != nil {
+		return x.Equal
+	}
+	return nil
+}
+
+func (x *QueryIndexRequest) GetStart() []byte {
+	if x != nil {
+		return x.Start
+	}
+	return nil
+}
+
+func (x *QueryIndexRequest) GetEnd() []byte {
+	if x != nil {
+		return x.End
+	}
+	return nil
+}
+
+func (x *QueryIndexRequest) GetStartExclusive() bool {
+	if x != nil {
+		return x.StartExclusive
+	}
+	return false
+}
+
+func (x *QueryIndexRequest) GetEndInclusive() bool {
+	if x != nil {
+		return x.EndInclusive
+	}
+	return false
+}
+
+func (x *QueryIndexRequest) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+func (x *QueryIndexRequest) GetReverse() bool {
+	if x != nil {
+		return x.Reverse
+	}
+	return false
+}
+
+func (x *QueryIndexRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *QueryIndexRequest) GetKeysOnly() bool {
+	if x != nil {
+		return x.KeysOnly
+	}
+	return false
+}
+
+func (x *QueryIndexRequest) GetResume() isQueryIndexRequest_Resume {
+	if x != nil {
+		return x.Resume
+	}
+	return nil
+}
+
+func (x *QueryIndexRequest) GetPageToken() []byte {
+	if x != nil {
+		if x, ok := x.Resume.(*QueryIndexRequest_PageToken); ok {
+			return x.PageToken
+		}
+	}
+	return nil
+}
+
+func (x *QueryIndexRequest) GetAfter() *QueryIndexRequest_Position {
+	if x != nil {
+		if x, ok := x.Resume.(*QueryIndexRequest_After); ok {
+			return x.After
+		}
+	}
+	return nil
+}
+
+func (x *QueryIndexRequest) GetCountOnly() bool {
+	if x != nil {
+		return x.CountOnly
+	}
+	return false
+}
+
+type isQueryIndexRequest_Resume interface {
+	isQueryIndexRequest_Resume()
+}
+
+type QueryIndexRequest_PageToken struct {
+	PageToken []byte `protobuf:"bytes,12,opt,name=page_token,json=pageToken,proto3,oneof"`
+}
+
+type QueryIndexRequest_After struct {
+	After *QueryIndexRequest_Position `protobuf:"bytes,13,opt,name=after,proto3,oneof"`
+}
+
+func (*QueryIndexRequest_PageToken) isQueryIndexRequest_Resume() {}
+
+func (*QueryIndexRequest_After) isQueryIndexRequest_Resume() {}
+
+type QueryIndexResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Entries       []*ScanResponse_Entry  `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
+	NextPageToken []byte                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
+	Count         uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueryIndexResponse) Reset() {
+	*x = QueryIndexResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueryIndexResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueryIndexResponse) ProtoMessage() {}
+
+func (x *QueryIndexResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueryIndexResponse.ProtoReflect.Descriptor instead.
+func (*QueryIndexResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *QueryIndexResponse) GetEntries() []*ScanResponse_Entry {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
+func (x *QueryIndexResponse) GetNextPageToken() []byte {
+	if x != nil {
+		return x.NextPageToken
+	}
+	return nil
+}
+
+func (x *QueryIndexResponse) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
 type ChangesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
@@ -1755,7 +1993,7 @@ type ChangesRequest struct {
 
 func (x *ChangesRequest) Reset() {
 	*x = ChangesRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1767,7 +2005,7 @@ func (x *ChangesRequest) String() string {
 func (*ChangesRequest) ProtoMessage() {}
 
 func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1780,7 +2018,7 @@ func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesRequest.ProtoReflect.Descriptor instead.
 func (*ChangesRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ChangesRequest) GetBucket() string {
@@ -1845,7 +2083,7 @@ type ChangesResponse struct {
 
 func (x *ChangesResponse) Reset() {
 	*x = ChangesResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1857,7 +2095,7 @@ func (x *ChangesResponse) String() string {
 func (*ChangesResponse) ProtoMessage() {}
 
 func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1870,7 +2108,7 @@ func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesResponse.ProtoReflect.Descriptor instead.
 func (*ChangesResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{23}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ChangesResponse) GetEntries() []*ScanResponse_Entry {
@@ -1917,7 +2155,7 @@ type PipelineRequest struct {
 
 func (x *PipelineRequest) Reset() {
 	*x = PipelineRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1929,7 +2167,7 @@ func (x *PipelineRequest) String() string {
 func (*PipelineRequest) ProtoMessage() {}
 
 func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1942,7 +2180,7 @@ func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest.ProtoReflect.Descriptor instead.
 func (*PipelineRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *PipelineRequest) GetOperations() []*PipelineRequest_Operation {
@@ -1969,7 +2207,7 @@ type PipelineResponse struct {
 
 func (x *PipelineResponse) Reset() {
 	*x = PipelineResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1981,7 +2219,7 @@ func (x *PipelineResponse) String() string {
 func (*PipelineResponse) ProtoMessage() {}
 
 func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1994,7 +2232,7 @@ func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse.ProtoReflect.Descriptor instead.
 func (*PipelineResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{25}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *PipelineResponse) GetGreeting() *PipelineResponse_Greeting {
@@ -2071,7 +2309,7 @@ type TransactWriteRequest struct {
 
 func (x *TransactWriteRequest) Reset() {
 	*x = TransactWriteRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2083,7 +2321,7 @@ func (x *TransactWriteRequest) String() string {
 func (*TransactWriteRequest) ProtoMessage() {}
 
 func (x *TransactWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2096,7 +2334,7 @@ func (x *TransactWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactWriteRequest.ProtoReflect.Descriptor instead.
 func (*TransactWriteRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{26}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *TransactWriteRequest) GetActions() []*TransactWriteRequest_Action {
@@ -2129,7 +2367,7 @@ type TransactWriteResponse struct {
 
 func (x *TransactWriteResponse) Reset() {
 	*x = TransactWriteResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2141,7 +2379,7 @@ func (x *TransactWriteResponse) String() string {
 func (*TransactWriteResponse) ProtoMessage() {}
 
 func (x *TransactWriteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2154,7 +2392,7 @@ func (x *TransactWriteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactWriteResponse.ProtoReflect.Descriptor instead.
 func (*TransactWriteResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{27}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *TransactWriteResponse) GetResults() []*TransactWriteResponse_Result {
@@ -2173,7 +2411,7 @@ type TransactGetRequest struct {
 
 func (x *TransactGetRequest) Reset() {
 	*x = TransactGetRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2185,7 +2423,7 @@ func (x *TransactGetRequest) String() string {
 func (*TransactGetRequest) ProtoMessage() {}
 
 func (x *TransactGetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[28]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2198,7 +2436,7 @@ func (x *TransactGetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactGetRequest.ProtoReflect.Descriptor instead.
 func (*TransactGetRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{28}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *TransactGetRequest) GetItems() []*TransactGetRequest_Item {
@@ -2217,7 +2455,7 @@ type TransactGetResponse struct {
 
 func (x *TransactGetResponse) Reset() {
 	*x = TransactGetResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2229,7 +2467,7 @@ func (x *TransactGetResponse) String() string {
 func (*TransactGetResponse) ProtoMessage() {}
 
 func (x *TransactGetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[29]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2242,7 +2480,7 @@ func (x *TransactGetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactGetResponse.ProtoReflect.Descriptor instead.
 func (*TransactGetResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{29}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TransactGetResponse) GetResponses() []*GetResponse {
@@ -2265,7 +2503,7 @@ type PauseTransactionsRequest struct {
 
 func (x *PauseTransactionsRequest) Reset() {
 	*x = PauseTransactionsRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2277,7 +2515,7 @@ func (x *PauseTransactionsRequest) String() string {
 func (*PauseTransactionsRequest) ProtoMessage() {}
 
 func (x *PauseTransactionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[30]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2290,7 +2528,7 @@ func (x *PauseTransactionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseTransactionsRequest.ProtoReflect.Descriptor instead.
 func (*PauseTransactionsRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{30}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *PauseTransactionsRequest) GetBuckets() []string {
@@ -2339,7 +2577,7 @@ type PauseTransactionsResponse struct {
 
 func (x *PauseTransactionsResponse) Reset() {
 	*x = PauseTransactionsResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2351,7 +2589,7 @@ func (x *PauseTransactionsResponse) String() string {
 func (*PauseTransactionsResponse) ProtoMessage() {}
 
 func (x *PauseTransactionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[31]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2364,7 +2602,7 @@ func (x *PauseTransactionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseTransactionsResponse.ProtoReflect.Descriptor instead.
 func (*PauseTransactionsResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{31}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *PauseTransactionsResponse) GetCounts() []byte {
@@ -2398,7 +2636,7 @@ type HoldChangesRequest struct {
 
 func (x *HoldChangesRequest) Reset() {
 	*x = HoldChangesRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2410,7 +2648,7 @@ func (x *HoldChangesRequest) String() string {
 func (*HoldChangesRequest) ProtoMessage() {}
 
 func (x *HoldChangesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[32]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2423,7 +2661,7 @@ func (x *HoldChangesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldChangesRequest.ProtoReflect.Descriptor instead.
 func (*HoldChangesRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{32}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *HoldChangesRequest) GetBackupId() uint64 {
@@ -2449,7 +2687,7 @@ type HoldChangesResponse struct {
 
 func (x *HoldChangesResponse) Reset() {
 	*x = HoldChangesResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2461,7 +2699,7 @@ func (x *HoldChangesResponse) String() string {
 func (*HoldChangesResponse) ProtoMessage() {}
 
 func (x *HoldChangesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[33]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2474,7 +2712,7 @@ func (x *HoldChangesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldChangesResponse.ProtoReflect.Descriptor instead.
 func (*HoldChangesResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{33}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *HoldChangesResponse) GetEpoch() uint64 {
@@ -2499,7 +2737,7 @@ type MultiWriteRequest_Write struct {
 
 func (x *MultiWriteRequest_Write) Reset() {
 	*x = MultiWriteRequest_Write{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2511,7 +2749,7 @@ func (x *MultiWriteRequest_Write) String() string {
 func (*MultiWriteRequest_Write) ProtoMessage() {}
 
 func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2611,7 +2849,7 @@ type ScanResponse_Entry struct {
 
 func (x *ScanResponse_Entry) Reset() {
 	*x = ScanResponse_Entry{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2623,7 +2861,7 @@ func (x *ScanResponse_Entry) String() string {
 func (*ScanResponse_Entry) ProtoMessage() {}
 
 func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[35]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2674,6 +2912,58 @@ func (x *ScanResponse_Entry) GetPartial() bool {
 	return false
 }
 
+type QueryIndexRequest_Position struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Value         []byte                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueryIndexRequest_Position) Reset() {
+	*x = QueryIndexRequest_Position{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueryIndexRequest_Position) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueryIndexRequest_Position) ProtoMessage() {}
+
+func (x *QueryIndexRequest_Position) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueryIndexRequest_Position.ProtoReflect.Descriptor instead.
+func (*QueryIndexRequest_Position) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22, 0}
+}
+
+func (x *QueryIndexRequest_Position) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *QueryIndexRequest_Position) GetValue() []byte {
+	if x != nil {
+		return x.Value
+	}
+	return nil
+}
+
 type PipelineRequest_Operation struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Id      uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2688,6 +2978,7 @@ type PipelineRequest_Operation struct {
 	//	*PipelineRequest_Operation_TransactWrite
 	//	*PipelineRequest_Operation_TransactGet
 	//	*PipelineRequest_Operation_Query
+	//	*PipelineRequest_Operation_QueryIndex
 	Op            isPipelineRequest_Operation_Op `protobuf_oneof:"op"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2695,7 +2986,7 @@ type PipelineRequest_Operation struct {
 
 func (x *PipelineRequest_Operation) Reset() {
 	*x = PipelineRequest_Operation{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2707,7 +2998,7 @@ func (x *PipelineRequest_Operation) String() string {
 func (*PipelineRequest_Operation) ProtoMessage() {}
 
 func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2720,7 +3011,7 @@ func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest_Operation.ProtoReflect.Descriptor instead.
 func (*PipelineRequest_Operation) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{24, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{26, 0}
 }
 
 func (x *PipelineRequest_Operation) GetId() uint64 {
@@ -2816,6 +3107,15 @@ func (x *PipelineRequest_Operation) GetQuery() *QueryRequest {
 	return nil
 }
 
+func (x *PipelineRequest_Operation) GetQueryIndex() *QueryIndexRequest {
+	if x != nil {
+		if x, ok := x.Op.(*PipelineRequest_Operation_QueryIndex); ok {
+			return x.QueryIndex
+		}
+	}
+	return nil
+}
+
 type isPipelineRequest_Operation_Op interface {
 	isPipelineRequest_Operation_Op()
 }
@@ -2852,6 +3152,10 @@ type PipelineRequest_Operation_Query struct {
 	Query *QueryRequest `protobuf:"bytes,10,opt,name=query,proto3,oneof"`
 }
 
+type PipelineRequest_Operation_QueryIndex struct {
+	QueryIndex *QueryIndexRequest `protobuf:"bytes,11,opt,name=query_index,json=queryIndex,proto3,oneof"`
+}
+
 func (*PipelineRequest_Operation_Get) isPipelineRequest_Operation_Op() {}
 
 func (*PipelineRequest_Operation_Put) isPipelineRequest_Operation_Op() {}
@@ -2867,6 +3171,8 @@ func (*PipelineRequest_Operation_TransactWrite) isPipelineRequest_Operation_Op()
 func (*PipelineRequest_Operation_TransactGet) isPipelineRequest_Operation_Op() {}
 
 func (*PipelineRequest_Operation_Query) isPipelineRequest_Operation_Op() {}
+
+func (*PipelineRequest_Operation_QueryIndex) isPipelineRequest_Operation_Op() {}
 
 type PipelineResponse_Greeting struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2885,7 +3191,7 @@ type PipelineResponse_Greeting struct {
 
 func (x *PipelineResponse_Greeting) Reset() {
 	*x = PipelineResponse_Greeting{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2897,7 +3203,7 @@ func (x *PipelineResponse_Greeting) String() string {
 func (*PipelineResponse_Greeting) ProtoMessage() {}
 
 func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[37]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2910,7 +3216,7 @@ func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Greeting.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Greeting) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{25, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{27, 0}
 }
 
 func (x *PipelineResponse_Greeting) GetNode() string {
@@ -2990,6 +3296,7 @@ type PipelineResponse_Outcome struct {
 	//	*PipelineResponse_Outcome_TransactWrite
 	//	*PipelineResponse_Outcome_TransactGet
 	//	*PipelineResponse_Outcome_Query
+	//	*PipelineResponse_Outcome_QueryIndex
 	Outcome       isPipelineResponse_Outcome_Outcome `protobuf_oneof:"outcome"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2997,7 +3304,7 @@ type PipelineResponse_Outcome struct {
 
 func (x *PipelineResponse_Outcome) Reset() {
 	*x = PipelineResponse_Outcome{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3009,7 +3316,7 @@ func (x *PipelineResponse_Outcome) String() string {
 func (*PipelineResponse_Outcome) ProtoMessage() {}
 
 func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3022,7 +3329,7 @@ func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Outcome.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Outcome) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{25, 1}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{27, 1}
 }
 
 func (x *PipelineResponse_Outcome) GetId() uint64 {
@@ -3120,6 +3427,15 @@ func (x *PipelineResponse_Outcome) GetQuery() *QueryResponse {
 	return nil
 }
 
+func (x *PipelineResponse_Outcome) GetQueryIndex() *QueryIndexResponse {
+	if x != nil {
+		if x, ok := x.Outcome.(*PipelineResponse_Outcome_QueryIndex); ok {
+			return x.QueryIndex
+		}
+	}
+	return nil
+}
+
 type isPipelineResponse_Outcome_Outcome interface {
 	isPipelineResponse_Outcome_Outcome()
 }
@@ -3160,6 +3476,10 @@ type PipelineResponse_Outcome_Query struct {
 	Query *QueryResponse `protobuf:"bytes,10,opt,name=query,proto3,oneof"`
 }
 
+type PipelineResponse_Outcome_QueryIndex struct {
+	QueryIndex *QueryIndexResponse `protobuf:"bytes,11,opt,name=query_index,json=queryIndex,proto3,oneof"`
+}
+
 func (*PipelineResponse_Outcome_Get) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_Put) isPipelineResponse_Outcome_Outcome() {}
@@ -3177,6 +3497,8 @@ func (*PipelineResponse_Outcome_TransactWrite) isPipelineResponse_Outcome_Outcom
 func (*PipelineResponse_Outcome_TransactGet) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_Query) isPipelineResponse_Outcome_Outcome() {}
+
+func (*PipelineResponse_Outcome_QueryIndex) isPipelineResponse_Outcome_Outcome() {}
 
 type TransactWriteRequest_Action struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -3209,7 +3531,7 @@ type TransactWriteRequest_Action struct {
 
 func (x *TransactWriteRequest_Action) Reset() {
 	*x = TransactWriteRequest_Action{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3221,7 +3543,7 @@ func (x *TransactWriteRequest_Action) String() string {
 func (*TransactWriteRequest_Action) ProtoMessage() {}
 
 func (x *TransactWriteRequest_Action) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3234,7 +3556,7 @@ func (x *TransactWriteRequest_Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactWriteRequest_Action.ProtoReflect.Descriptor instead.
 func (*TransactWriteRequest_Action) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{26, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{28, 0}
 }
 
 func (x *TransactWriteRequest_Action) GetBucket() string {
@@ -3451,7 +3773,7 @@ type TransactWriteResponse_Result struct {
 
 func (x *TransactWriteResponse_Result) Reset() {
 	*x = TransactWriteResponse_Result{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[40]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3463,7 +3785,7 @@ func (x *TransactWriteResponse_Result) String() string {
 func (*TransactWriteResponse_Result) ProtoMessage() {}
 
 func (x *TransactWriteResponse_Result) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[40]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3476,7 +3798,7 @@ func (x *TransactWriteResponse_Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactWriteResponse_Result.ProtoReflect.Descriptor instead.
 func (*TransactWriteResponse_Result) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{27, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{29, 0}
 }
 
 func (x *TransactWriteResponse_Result) GetExisted() bool {
@@ -3510,7 +3832,7 @@ type TransactGetRequest_Item struct {
 
 func (x *TransactGetRequest_Item) Reset() {
 	*x = TransactGetRequest_Item{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[41]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3522,7 +3844,7 @@ func (x *TransactGetRequest_Item) String() string {
 func (*TransactGetRequest_Item) ProtoMessage() {}
 
 func (x *TransactGetRequest_Item) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[41]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3535,7 +3857,7 @@ func (x *TransactGetRequest_Item) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransactGetRequest_Item.ProtoReflect.Descriptor instead.
 func (*TransactGetRequest_Item) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{28, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{30, 0}
 }
 
 func (x *TransactGetRequest_Item) GetBucket() string {
@@ -3565,7 +3887,7 @@ type PauseTransactionsResponse_Bucket struct {
 
 func (x *PauseTransactionsResponse_Bucket) Reset() {
 	*x = PauseTransactionsResponse_Bucket{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[42]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3577,7 +3899,7 @@ func (x *PauseTransactionsResponse_Bucket) String() string {
 func (*PauseTransactionsResponse_Bucket) ProtoMessage() {}
 
 func (x *PauseTransactionsResponse_Bucket) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[42]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3590,7 +3912,7 @@ func (x *PauseTransactionsResponse_Bucket) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseTransactionsResponse_Bucket.ProtoReflect.Descriptor instead.
 func (*PauseTransactionsResponse_Bucket) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{31, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{33, 0}
 }
 
 func (x *PauseTransactionsResponse_Bucket) GetName() string {
@@ -3797,6 +4119,34 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\rQueryResponse\x12>\n" +
 	"\aentries\x18\x01 \x03(\v2$.quorate.sdkgo.v1.ScanResponse.EntryR\aentries\x12!\n" +
 	"\fresume_after\x18\x02 \x01(\fR\vresumeAfter\x12\x14\n" +
+	"\x05count\x18\x03 \x01(\x04R\x05count\"\x92\x04\n" +
+	"\x11QueryIndexRequest\x12\x16\n" +
+	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x14\n" +
+	"\x05index\x18\x02 \x01(\tR\x05index\x12\x14\n" +
+	"\x05equal\x18\x03 \x03(\fR\x05equal\x12\x19\n" +
+	"\x05start\x18\x04 \x01(\fH\x01R\x05start\x88\x01\x01\x12\x15\n" +
+	"\x03end\x18\x05 \x01(\fH\x02R\x03end\x88\x01\x01\x12'\n" +
+	"\x0fstart_exclusive\x18\x06 \x01(\bR\x0estartExclusive\x12#\n" +
+	"\rend_inclusive\x18\a \x01(\bR\fendInclusive\x12\x16\n" +
+	"\x06prefix\x18\b \x01(\fR\x06prefix\x12\x18\n" +
+	"\areverse\x18\t \x01(\bR\areverse\x12\x14\n" +
+	"\x05limit\x18\n" +
+	" \x01(\rR\x05limit\x12\x1b\n" +
+	"\tkeys_only\x18\v \x01(\bR\bkeysOnly\x12\x1f\n" +
+	"\n" +
+	"page_token\x18\f \x01(\fH\x00R\tpageToken\x12D\n" +
+	"\x05after\x18\r \x01(\v2,.quorate.sdkgo.v1.QueryIndexRequest.PositionH\x00R\x05after\x12\x1d\n" +
+	"\n" +
+	"count_only\x18\x0e \x01(\bR\tcountOnly\x1a2\n" +
+	"\bPosition\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\fR\x05valueB\b\n" +
+	"\x06resumeB\b\n" +
+	"\x06_startB\x06\n" +
+	"\x04_end\"\x92\x01\n" +
+	"\x12QueryIndexResponse\x12>\n" +
+	"\aentries\x18\x01 \x03(\v2$.quorate.sdkgo.v1.ScanResponse.EntryR\aentries\x12&\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\fR\rnextPageToken\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\x04R\x05count\"\xe2\x01\n" +
 	"\x0eChangesRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x16\n" +
@@ -3813,11 +4163,11 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x06cursor\x18\x02 \x01(\fR\x06cursor\x12\x1a\n" +
 	"\bcomplete\x18\x03 \x01(\bR\bcomplete\x12#\n" +
 	"\rmissing_nodes\x18\x04 \x03(\tR\fmissingNodes\x12\x1b\n" +
-	"\tcaught_up\x18\x05 \x01(\bR\bcaughtUp\"\xb3\x05\n" +
+	"\tcaught_up\x18\x05 \x01(\bR\bcaughtUp\"\xfb\x05\n" +
 	"\x0fPipelineRequest\x12K\n" +
 	"\n" +
 	"operations\x18\x01 \x03(\v2+.quorate.sdkgo.v1.PipelineRequest.OperationR\n" +
-	"operations\x1a\xd2\x04\n" +
+	"operations\x1a\x9a\x05\n" +
 	"\tOperation\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x123\n" +
 	"\atimeout\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\atimeout\x120\n" +
@@ -3830,8 +4180,10 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x0etransact_write\x18\b \x01(\v2&.quorate.sdkgo.v1.TransactWriteRequestH\x00R\rtransactWrite\x12I\n" +
 	"\ftransact_get\x18\t \x01(\v2$.quorate.sdkgo.v1.TransactGetRequestH\x00R\vtransactGet\x126\n" +
 	"\x05query\x18\n" +
-	" \x01(\v2\x1e.quorate.sdkgo.v1.QueryRequestH\x00R\x05queryB\x04\n" +
-	"\x02op\"\xb2\t\n" +
+	" \x01(\v2\x1e.quorate.sdkgo.v1.QueryRequestH\x00R\x05query\x12F\n" +
+	"\vquery_index\x18\v \x01(\v2#.quorate.sdkgo.v1.QueryIndexRequestH\x00R\n" +
+	"queryIndexB\x04\n" +
+	"\x02op\"\xfb\t\n" +
 	"\x10PipelineResponse\x12G\n" +
 	"\bgreeting\x18\x01 \x01(\v2+.quorate.sdkgo.v1.PipelineResponse.GreetingR\bgreeting\x12F\n" +
 	"\boutcomes\x18\x02 \x03(\v2*.quorate.sdkgo.v1.PipelineResponse.OutcomeR\boutcomes\x12\x12\n" +
@@ -3854,7 +4206,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x04loop\x18\x06 \x01(\rR\x04loop\x12\x14\n" +
 	"\x05pings\x18\a \x01(\bR\x05pings\x12\"\n" +
 	"\ftransactions\x18\b \x01(\bR\ftransactions\x12\x18\n" +
-	"\aqueries\x18\t \x01(\bR\aqueries\x1a\xd4\x04\n" +
+	"\aqueries\x18\t \x01(\bR\aqueries\x1a\x9d\x05\n" +
 	"\aOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x121\n" +
 	"\x03get\x18\x02 \x01(\v2\x1d.quorate.sdkgo.v1.GetResponseH\x00R\x03get\x121\n" +
@@ -3867,7 +4219,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x0etransact_write\x18\b \x01(\v2'.quorate.sdkgo.v1.TransactWriteResponseH\x00R\rtransactWrite\x12J\n" +
 	"\ftransact_get\x18\t \x01(\v2%.quorate.sdkgo.v1.TransactGetResponseH\x00R\vtransactGet\x127\n" +
 	"\x05query\x18\n" +
-	" \x01(\v2\x1f.quorate.sdkgo.v1.QueryResponseH\x00R\x05queryB\t\n" +
+	" \x01(\v2\x1f.quorate.sdkgo.v1.QueryResponseH\x00R\x05query\x12G\n" +
+	"\vquery_index\x18\v \x01(\v2$.quorate.sdkgo.v1.QueryIndexResponseH\x00R\n" +
+	"queryIndexB\t\n" +
 	"\aoutcomeB\b\n" +
 	"\x06_shareB\n" +
 	"\n" +
@@ -3938,7 +4292,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\tbackup_id\x18\x01 \x01(\x06R\bbackupId\x12\x18\n" +
 	"\abuckets\x18\x02 \x03(\tR\abuckets\"+\n" +
 	"\x13HoldChangesResponse\x12\x14\n" +
-	"\x05epoch\x18\x01 \x01(\x04R\x05epoch2\xfc\t\n" +
+	"\x05epoch\x18\x01 \x01(\x04R\x05epoch2\xd5\n" +
+	"\n" +
 	"\tKvService\x12B\n" +
 	"\x03Get\x12\x1c.quorate.sdkgo.v1.GetRequest\x1a\x1d.quorate.sdkgo.v1.GetResponse\x12B\n" +
 	"\x03Put\x12\x1c.quorate.sdkgo.v1.PutRequest\x1a\x1d.quorate.sdkgo.v1.PutResponse\x12K\n" +
@@ -3951,7 +4306,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\bPipeline\x12!.quorate.sdkgo.v1.PipelineRequest\x1a\".quorate.sdkgo.v1.PipelineResponse(\x010\x01\x12E\n" +
 	"\x04Scan\x12\x1d.quorate.sdkgo.v1.ScanRequest\x1a\x1e.quorate.sdkgo.v1.ScanResponse\x12N\n" +
 	"\aChanges\x12 .quorate.sdkgo.v1.ChangesRequest\x1a!.quorate.sdkgo.v1.ChangesResponse\x12H\n" +
-	"\x05Query\x12\x1e.quorate.sdkgo.v1.QueryRequest\x1a\x1f.quorate.sdkgo.v1.QueryResponse\x12`\n" +
+	"\x05Query\x12\x1e.quorate.sdkgo.v1.QueryRequest\x1a\x1f.quorate.sdkgo.v1.QueryResponse\x12W\n" +
+	"\n" +
+	"QueryIndex\x12#.quorate.sdkgo.v1.QueryIndexRequest\x1a$.quorate.sdkgo.v1.QueryIndexResponse\x12`\n" +
 	"\rTransactWrite\x12&.quorate.sdkgo.v1.TransactWriteRequest\x1a'.quorate.sdkgo.v1.TransactWriteResponse\x12Z\n" +
 	"\vTransactGet\x12$.quorate.sdkgo.v1.TransactGetRequest\x1a%.quorate.sdkgo.v1.TransactGetResponse\x12l\n" +
 	"\x11PauseTransactions\x12*.quorate.sdkgo.v1.PauseTransactionsRequest\x1a+.quorate.sdkgo.v1.PauseTransactionsResponse\x12Z\n" +
@@ -3970,7 +4327,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP() []byte {
 	return file_quorate_sdkgo_v1_kv_service_proto_rawDescData
 }
 
-var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
+var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*ReadOptions)(nil),                      // 0: quorate.sdkgo.v1.ReadOptions
 	(*WriteOptions)(nil),                     // 1: quorate.sdkgo.v1.WriteOptions
@@ -3994,148 +4351,157 @@ var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*ScanResponse)(nil),                     // 19: quorate.sdkgo.v1.ScanResponse
 	(*QueryRequest)(nil),                     // 20: quorate.sdkgo.v1.QueryRequest
 	(*QueryResponse)(nil),                    // 21: quorate.sdkgo.v1.QueryResponse
-	(*ChangesRequest)(nil),                   // 22: quorate.sdkgo.v1.ChangesRequest
-	(*ChangesResponse)(nil),                  // 23: quorate.sdkgo.v1.ChangesResponse
-	(*PipelineRequest)(nil),                  // 24: quorate.sdkgo.v1.PipelineRequest
-	(*PipelineResponse)(nil),                 // 25: quorate.sdkgo.v1.PipelineResponse
-	(*TransactWriteRequest)(nil),             // 26: quorate.sdkgo.v1.TransactWriteRequest
-	(*TransactWriteResponse)(nil),            // 27: quorate.sdkgo.v1.TransactWriteResponse
-	(*TransactGetRequest)(nil),               // 28: quorate.sdkgo.v1.TransactGetRequest
-	(*TransactGetResponse)(nil),              // 29: quorate.sdkgo.v1.TransactGetResponse
-	(*PauseTransactionsRequest)(nil),         // 30: quorate.sdkgo.v1.PauseTransactionsRequest
-	(*PauseTransactionsResponse)(nil),        // 31: quorate.sdkgo.v1.PauseTransactionsResponse
-	(*HoldChangesRequest)(nil),               // 32: quorate.sdkgo.v1.HoldChangesRequest
-	(*HoldChangesResponse)(nil),              // 33: quorate.sdkgo.v1.HoldChangesResponse
-	(*MultiWriteRequest_Write)(nil),          // 34: quorate.sdkgo.v1.MultiWriteRequest.Write
-	(*ScanResponse_Entry)(nil),               // 35: quorate.sdkgo.v1.ScanResponse.Entry
-	(*PipelineRequest_Operation)(nil),        // 36: quorate.sdkgo.v1.PipelineRequest.Operation
-	(*PipelineResponse_Greeting)(nil),        // 37: quorate.sdkgo.v1.PipelineResponse.Greeting
-	(*PipelineResponse_Outcome)(nil),         // 38: quorate.sdkgo.v1.PipelineResponse.Outcome
-	(*TransactWriteRequest_Action)(nil),      // 39: quorate.sdkgo.v1.TransactWriteRequest.Action
-	(*TransactWriteResponse_Result)(nil),     // 40: quorate.sdkgo.v1.TransactWriteResponse.Result
-	(*TransactGetRequest_Item)(nil),          // 41: quorate.sdkgo.v1.TransactGetRequest.Item
-	(*PauseTransactionsResponse_Bucket)(nil), // 42: quorate.sdkgo.v1.PauseTransactionsResponse.Bucket
-	(Consistency)(0),                         // 43: quorate.sdkgo.v1.Consistency
-	(Mode)(0),                                // 44: quorate.sdkgo.v1.Mode
-	(*durationpb.Duration)(nil),              // 45: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),            // 46: google.protobuf.Timestamp
-	(*Sibling)(nil),                          // 47: quorate.sdkgo.v1.Sibling
-	(*Report)(nil),                           // 48: quorate.sdkgo.v1.Report
-	(*status.Status)(nil),                    // 49: google.rpc.Status
+	(*QueryIndexRequest)(nil),                // 22: quorate.sdkgo.v1.QueryIndexRequest
+	(*QueryIndexResponse)(nil),               // 23: quorate.sdkgo.v1.QueryIndexResponse
+	(*ChangesRequest)(nil),                   // 24: quorate.sdkgo.v1.ChangesRequest
+	(*ChangesResponse)(nil),                  // 25: quorate.sdkgo.v1.ChangesResponse
+	(*PipelineRequest)(nil),                  // 26: quorate.sdkgo.v1.PipelineRequest
+	(*PipelineResponse)(nil),                 // 27: quorate.sdkgo.v1.PipelineResponse
+	(*TransactWriteRequest)(nil),             // 28: quorate.sdkgo.v1.TransactWriteRequest
+	(*TransactWriteResponse)(nil),            // 29: quorate.sdkgo.v1.TransactWriteResponse
+	(*TransactGetRequest)(nil),               // 30: quorate.sdkgo.v1.TransactGetRequest
+	(*TransactGetResponse)(nil),              // 31: quorate.sdkgo.v1.TransactGetResponse
+	(*PauseTransactionsRequest)(nil),         // 32: quorate.sdkgo.v1.PauseTransactionsRequest
+	(*PauseTransactionsResponse)(nil),        // 33: quorate.sdkgo.v1.PauseTransactionsResponse
+	(*HoldChangesRequest)(nil),               // 34: quorate.sdkgo.v1.HoldChangesRequest
+	(*HoldChangesResponse)(nil),              // 35: quorate.sdkgo.v1.HoldChangesResponse
+	(*MultiWriteRequest_Write)(nil),          // 36: quorate.sdkgo.v1.MultiWriteRequest.Write
+	(*ScanResponse_Entry)(nil),               // 37: quorate.sdkgo.v1.ScanResponse.Entry
+	(*QueryIndexRequest_Position)(nil),       // 38: quorate.sdkgo.v1.QueryIndexRequest.Position
+	(*PipelineRequest_Operation)(nil),        // 39: quorate.sdkgo.v1.PipelineRequest.Operation
+	(*PipelineResponse_Greeting)(nil),        // 40: quorate.sdkgo.v1.PipelineResponse.Greeting
+	(*PipelineResponse_Outcome)(nil),         // 41: quorate.sdkgo.v1.PipelineResponse.Outcome
+	(*TransactWriteRequest_Action)(nil),      // 42: quorate.sdkgo.v1.TransactWriteRequest.Action
+	(*TransactWriteResponse_Result)(nil),     // 43: quorate.sdkgo.v1.TransactWriteResponse.Result
+	(*TransactGetRequest_Item)(nil),          // 44: quorate.sdkgo.v1.TransactGetRequest.Item
+	(*PauseTransactionsResponse_Bucket)(nil), // 45: quorate.sdkgo.v1.PauseTransactionsResponse.Bucket
+	(Consistency)(0),                         // 46: quorate.sdkgo.v1.Consistency
+	(Mode)(0),                                // 47: quorate.sdkgo.v1.Mode
+	(*durationpb.Duration)(nil),              // 48: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),            // 49: google.protobuf.Timestamp
+	(*Sibling)(nil),                          // 50: quorate.sdkgo.v1.Sibling
+	(*Report)(nil),                           // 51: quorate.sdkgo.v1.Report
+	(*status.Status)(nil),                    // 52: google.rpc.Status
 }
 var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
-	43, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	44, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	43, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	44, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	45, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
+	46, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	47, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	46, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	47, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	48, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
 	3,  // 5: quorate.sdkgo.v1.WriteOptions.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	46, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
+	49, // 6: quorate.sdkgo.v1.WriteOptions.expire_time:type_name -> google.protobuf.Timestamp
 	2,  // 7: quorate.sdkgo.v1.WriteOptions.window:type_name -> quorate.sdkgo.v1.AttemptWindow
-	46, // 8: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
+	49, // 8: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
 	0,  // 9: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	45, // 10: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
-	47, // 11: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	46, // 12: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
+	48, // 10: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
+	50, // 11: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	49, // 12: quorate.sdkgo.v1.GetResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 13: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	47, // 14: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	48, // 15: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
+	50, // 14: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	51, // 15: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 16: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	47, // 17: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	48, // 18: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
+	50, // 17: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	51, // 18: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 19: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	48, // 20: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
-	46, // 21: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
-	46, // 22: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
+	51, // 20: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
+	49, // 21: quorate.sdkgo.v1.IncrementResponse.expire_time:type_name -> google.protobuf.Timestamp
+	49, // 22: quorate.sdkgo.v1.IncrementResponse.time:type_name -> google.protobuf.Timestamp
 	1,  // 23: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	46, // 24: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
-	48, // 25: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	49, // 24: quorate.sdkgo.v1.UpdateSetRequest.add_expire_times:type_name -> google.protobuf.Timestamp
+	51, // 25: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
 	0,  // 26: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
 	5,  // 27: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	49, // 28: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	34, // 29: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	52, // 28: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	36, // 29: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
 	7,  // 30: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
 	9,  // 31: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	49, // 32: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	52, // 32: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
 	11, // 33: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
 	13, // 34: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
 	0,  // 35: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	35, // 36: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	37, // 36: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
 	0,  // 37: quorate.sdkgo.v1.QueryRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	35, // 38: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	45, // 39: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
-	35, // 40: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	36, // 41: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	37, // 42: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	38, // 43: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	39, // 44: quorate.sdkgo.v1.TransactWriteRequest.actions:type_name -> quorate.sdkgo.v1.TransactWriteRequest.Action
-	46, // 45: quorate.sdkgo.v1.TransactWriteRequest.start_time:type_name -> google.protobuf.Timestamp
-	40, // 46: quorate.sdkgo.v1.TransactWriteResponse.results:type_name -> quorate.sdkgo.v1.TransactWriteResponse.Result
-	41, // 47: quorate.sdkgo.v1.TransactGetRequest.items:type_name -> quorate.sdkgo.v1.TransactGetRequest.Item
-	5,  // 48: quorate.sdkgo.v1.TransactGetResponse.responses:type_name -> quorate.sdkgo.v1.GetResponse
-	45, // 49: quorate.sdkgo.v1.PauseTransactionsRequest.duration:type_name -> google.protobuf.Duration
-	42, // 50: quorate.sdkgo.v1.PauseTransactionsResponse.buckets:type_name -> quorate.sdkgo.v1.PauseTransactionsResponse.Bucket
-	6,  // 51: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	8,  // 52: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	10, // 53: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	12, // 54: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	47, // 55: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	45, // 56: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	4,  // 57: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	6,  // 58: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	8,  // 59: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	10, // 60: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	12, // 61: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	26, // 62: quorate.sdkgo.v1.PipelineRequest.Operation.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteRequest
-	28, // 63: quorate.sdkgo.v1.PipelineRequest.Operation.transact_get:type_name -> quorate.sdkgo.v1.TransactGetRequest
-	20, // 64: quorate.sdkgo.v1.PipelineRequest.Operation.query:type_name -> quorate.sdkgo.v1.QueryRequest
-	5,  // 65: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	7,  // 66: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	9,  // 67: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	49, // 68: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	11, // 69: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	13, // 70: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	27, // 71: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteResponse
-	29, // 72: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_get:type_name -> quorate.sdkgo.v1.TransactGetResponse
-	21, // 73: quorate.sdkgo.v1.PipelineResponse.Outcome.query:type_name -> quorate.sdkgo.v1.QueryResponse
-	45, // 74: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
-	46, // 75: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
-	3,  // 76: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	4,  // 77: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	6,  // 78: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	8,  // 79: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	10, // 80: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	12, // 81: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	14, // 82: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	16, // 83: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	24, // 84: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	18, // 85: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	22, // 86: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	20, // 87: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
-	26, // 88: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
-	28, // 89: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
-	30, // 90: quorate.sdkgo.v1.KvService.PauseTransactions:input_type -> quorate.sdkgo.v1.PauseTransactionsRequest
-	32, // 91: quorate.sdkgo.v1.KvService.HoldChanges:input_type -> quorate.sdkgo.v1.HoldChangesRequest
-	5,  // 92: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	7,  // 93: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	9,  // 94: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	11, // 95: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	13, // 96: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	15, // 97: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	17, // 98: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	25, // 99: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	19, // 100: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	23, // 101: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	21, // 102: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
-	27, // 103: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
-	29, // 104: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
-	31, // 105: quorate.sdkgo.v1.KvService.PauseTransactions:output_type -> quorate.sdkgo.v1.PauseTransactionsResponse
-	33, // 106: quorate.sdkgo.v1.KvService.HoldChanges:output_type -> quorate.sdkgo.v1.HoldChangesResponse
-	92, // [92:107] is the sub-list for method output_type
-	77, // [77:92] is the sub-list for method input_type
-	77, // [77:77] is the sub-list for extension type_name
-	77, // [77:77] is the sub-list for extension extendee
-	0,  // [0:77] is the sub-list for field type_name
+	37, // 38: quorate.sdkgo.v1.QueryResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	38, // 39: quorate.sdkgo.v1.QueryIndexRequest.after:type_name -> quorate.sdkgo.v1.QueryIndexRequest.Position
+	37, // 40: quorate.sdkgo.v1.QueryIndexResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	48, // 41: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
+	37, // 42: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	39, // 43: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	40, // 44: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	41, // 45: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	42, // 46: quorate.sdkgo.v1.TransactWriteRequest.actions:type_name -> quorate.sdkgo.v1.TransactWriteRequest.Action
+	49, // 47: quorate.sdkgo.v1.TransactWriteRequest.start_time:type_name -> google.protobuf.Timestamp
+	43, // 48: quorate.sdkgo.v1.TransactWriteResponse.results:type_name -> quorate.sdkgo.v1.TransactWriteResponse.Result
+	44, // 49: quorate.sdkgo.v1.TransactGetRequest.items:type_name -> quorate.sdkgo.v1.TransactGetRequest.Item
+	5,  // 50: quorate.sdkgo.v1.TransactGetResponse.responses:type_name -> quorate.sdkgo.v1.GetResponse
+	48, // 51: quorate.sdkgo.v1.PauseTransactionsRequest.duration:type_name -> google.protobuf.Duration
+	45, // 52: quorate.sdkgo.v1.PauseTransactionsResponse.buckets:type_name -> quorate.sdkgo.v1.PauseTransactionsResponse.Bucket
+	6,  // 53: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	8,  // 54: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	10, // 55: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	12, // 56: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	50, // 57: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	48, // 58: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	4,  // 59: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	6,  // 60: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	8,  // 61: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	10, // 62: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	12, // 63: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	28, // 64: quorate.sdkgo.v1.PipelineRequest.Operation.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteRequest
+	30, // 65: quorate.sdkgo.v1.PipelineRequest.Operation.transact_get:type_name -> quorate.sdkgo.v1.TransactGetRequest
+	20, // 66: quorate.sdkgo.v1.PipelineRequest.Operation.query:type_name -> quorate.sdkgo.v1.QueryRequest
+	22, // 67: quorate.sdkgo.v1.PipelineRequest.Operation.query_index:type_name -> quorate.sdkgo.v1.QueryIndexRequest
+	5,  // 68: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	7,  // 69: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	9,  // 70: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	52, // 71: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	11, // 72: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	13, // 73: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	29, // 74: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_write:type_name -> quorate.sdkgo.v1.TransactWriteResponse
+	31, // 75: quorate.sdkgo.v1.PipelineResponse.Outcome.transact_get:type_name -> quorate.sdkgo.v1.TransactGetResponse
+	21, // 76: quorate.sdkgo.v1.PipelineResponse.Outcome.query:type_name -> quorate.sdkgo.v1.QueryResponse
+	23, // 77: quorate.sdkgo.v1.PipelineResponse.Outcome.query_index:type_name -> quorate.sdkgo.v1.QueryIndexResponse
+	48, // 78: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_after:type_name -> google.protobuf.Duration
+	49, // 79: quorate.sdkgo.v1.TransactWriteRequest.Action.expire_time:type_name -> google.protobuf.Timestamp
+	3,  // 80: quorate.sdkgo.v1.TransactWriteRequest.Action.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
+	4,  // 81: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	6,  // 82: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	8,  // 83: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	10, // 84: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	12, // 85: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	14, // 86: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	16, // 87: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	26, // 88: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	18, // 89: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	24, // 90: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	20, // 91: quorate.sdkgo.v1.KvService.Query:input_type -> quorate.sdkgo.v1.QueryRequest
+	22, // 92: quorate.sdkgo.v1.KvService.QueryIndex:input_type -> quorate.sdkgo.v1.QueryIndexRequest
+	28, // 93: quorate.sdkgo.v1.KvService.TransactWrite:input_type -> quorate.sdkgo.v1.TransactWriteRequest
+	30, // 94: quorate.sdkgo.v1.KvService.TransactGet:input_type -> quorate.sdkgo.v1.TransactGetRequest
+	32, // 95: quorate.sdkgo.v1.KvService.PauseTransactions:input_type -> quorate.sdkgo.v1.PauseTransactionsRequest
+	34, // 96: quorate.sdkgo.v1.KvService.HoldChanges:input_type -> quorate.sdkgo.v1.HoldChangesRequest
+	5,  // 97: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	7,  // 98: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	9,  // 99: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	11, // 100: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	13, // 101: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	15, // 102: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	17, // 103: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	27, // 104: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	19, // 105: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	25, // 106: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	21, // 107: quorate.sdkgo.v1.KvService.Query:output_type -> quorate.sdkgo.v1.QueryResponse
+	23, // 108: quorate.sdkgo.v1.KvService.QueryIndex:output_type -> quorate.sdkgo.v1.QueryIndexResponse
+	29, // 109: quorate.sdkgo.v1.KvService.TransactWrite:output_type -> quorate.sdkgo.v1.TransactWriteResponse
+	31, // 110: quorate.sdkgo.v1.KvService.TransactGet:output_type -> quorate.sdkgo.v1.TransactGetResponse
+	33, // 111: quorate.sdkgo.v1.KvService.PauseTransactions:output_type -> quorate.sdkgo.v1.PauseTransactionsResponse
+	35, // 112: quorate.sdkgo.v1.KvService.HoldChanges:output_type -> quorate.sdkgo.v1.HoldChangesResponse
+	97, // [97:113] is the sub-list for method output_type
+	81, // [81:97] is the sub-list for method input_type
+	81, // [81:81] is the sub-list for extension type_name
+	81, // [81:81] is the sub-list for extension extendee
+	0,  // [0:81] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -4158,14 +4524,18 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*MultiWriteResponse_Increment)(nil),
 		(*MultiWriteResponse_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[34].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22].OneofWrappers = []any{
+		(*QueryIndexRequest_PageToken)(nil),
+		(*QueryIndexRequest_After)(nil),
+	}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27].OneofWrappers = []any{}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36].OneofWrappers = []any{
 		(*MultiWriteRequest_Write_Put)(nil),
 		(*MultiWriteRequest_Write_Delete)(nil),
 		(*MultiWriteRequest_Write_Increment)(nil),
 		(*MultiWriteRequest_Write_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[36].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39].OneofWrappers = []any{
 		(*PipelineRequest_Operation_Get)(nil),
 		(*PipelineRequest_Operation_Put)(nil),
 		(*PipelineRequest_Operation_Delete)(nil),
@@ -4174,8 +4544,9 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineRequest_Operation_TransactWrite)(nil),
 		(*PipelineRequest_Operation_TransactGet)(nil),
 		(*PipelineRequest_Operation_Query)(nil),
+		(*PipelineRequest_Operation_QueryIndex)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[38].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[41].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
 		(*PipelineResponse_Outcome_Put)(nil),
 		(*PipelineResponse_Outcome_Delete)(nil),
@@ -4185,8 +4556,9 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*PipelineResponse_Outcome_TransactWrite)(nil),
 		(*PipelineResponse_Outcome_TransactGet)(nil),
 		(*PipelineResponse_Outcome_Query)(nil),
+		(*PipelineResponse_Outcome_QueryIndex)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[39].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[42].OneofWrappers = []any{
 		(*TransactWriteRequest_Action_IfVersion)(nil),
 		(*TransactWriteRequest_Action_IfPresent)(nil),
 		(*TransactWriteRequest_Action_IfValue)(nil),
@@ -4197,14 +4569,14 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*TransactWriteRequest_Action_ExpireTime)(nil),
 		(*TransactWriteRequest_Action_KeptExpiry)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[40].OneofWrappers = []any{}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[43].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_sdkgo_v1_kv_service_proto_rawDesc), len(file_quorate_sdkgo_v1_kv_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   43,
+			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
