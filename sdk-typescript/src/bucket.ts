@@ -32,6 +32,7 @@ import {
 import { Partition } from './partition.js';
 import type { IncrementResult, WriteResult } from './results.js';
 import type { Scope } from './scope.js';
+import { Index } from './secondary-index.js';
 import type { Session } from './session.js';
 import { Store } from './store.js';
 import { Versioned } from './versioned.js';
@@ -289,6 +290,17 @@ export class Bucket<T, K extends Key = string> {
     const { store, codec } = this;
     const newScope = (key: Key, options: Options) => this.scope(key, options);
     return new Partition({ store, codec, newScope, bucket: this.withBinaryKeys() }, name);
+  }
+
+  /**
+   * Returns the handle for an index of this bucket, as `kvctl index create` has named it. This sends no request.
+   *
+   * @example
+   * for await (const { key, value } of users.index('by-city').query('Oslo')) console.log(key, value);
+   */
+  index(name: string): Index<T> {
+    const { store, codec } = this;
+    return new Index({ store, codec, newScope: (key, options) => this.scope(key, options) }, name);
   }
 
   /**

@@ -183,13 +183,12 @@ export class Call<R extends Request> {
   private checkLevel(): void {
     if (!this.lacksLevel()) return;
     const { level } = this.host.ring;
+    const features =
+      this.request.kind === 'query_index' ? 'indexes' : 'ifValue, atLeast, atMost, keepTtl and whileHeld';
     const [need, release] =
       level < OLDEST_LEVEL
         ? [`this SDK needs level ${OLDEST_LEVEL}`, `Quorate ${OLDEST_RELEASE}`]
-        : [
-            `ifValue, atLeast, atMost, keepTtl and whileHeld need level ${levelFor(this.request)}`,
-            `a release after ${OLDEST_RELEASE}`,
-          ];
+        : [`${features} need level ${levelFor(this.request)}`, `a release after ${OLDEST_RELEASE}`];
     const advice = `Install ${release} on all nodes, and run 'kvctl cluster upgrade'`;
     this.fail(
       new QuorateError('NOT_BUILT', `the cluster has level ${level}, and ${need}; nothing was sent. ${advice}`),

@@ -8,8 +8,12 @@ export { type FailedAction, LeaseHeldError, LeaseLostError, ManyKeysError, Quora
 export type { Key, SortKey } from './key.js';
 export type { Lease, LeaseOptions } from './lease.js';
 export type { CallEvent, CallListener } from './listener.js';
+export type { Operand } from './operand.js';
 export type {
   CountOptions,
+  IndexCountOptions,
+  IndexPageOptions,
+  IndexQueryOptions,
   Options,
   PageOptions,
   PartitionQueryOptions,
@@ -20,6 +24,7 @@ export type {
 export { Partition, type PartitionPage } from './partition.js';
 export type { Reason } from './reasons.js';
 export type { IncrementResult, Report, WriteResult } from './results.js';
+export { Index, type IndexPage } from './secondary-index.js';
 export type { Settings } from './settings.js';
 export {
   type ActionResult,

@@ -4,7 +4,8 @@ import { isThenable } from './values.js';
 
 /**
  * A read or write that has ended. An update appears as its get and its put, and a query as its pages, with the prefix
- * as their key. A transaction has the bucket and key of its first item. The pages of scans and watches are not reported.
+ * as their key, or with an index's name and the operands. A transaction has the bucket and key of its first item. The
+ * pages of scans and watches are not reported.
  */
 export interface CallEvent {
   readonly operation:

@@ -1,6 +1,7 @@
 import { types } from 'node:util';
 import { checkNames, count, flag, MAX_TIMEOUT_MILLIS, millis, oneOf, resembles, type Vocabulary } from './arguments.js';
 import type { Key, SortKey } from './key.js';
+import type { Operand } from './operand.js';
 import type { LeaseOptions } from './lease.js';
 import { warnOnce } from './warnings.js';
 
@@ -90,6 +91,35 @@ export interface PageOptions<S extends SortKey = SortKey> extends PartitionQuery
   cursor?: string | null;
 }
 
+/** Which keys of an index are counted. The bounds and the prefix apply to the first sort field that has no operand. */
+export interface IndexCountOptions extends Pick<Options, 'timeout' | 'signal'> {
+  /** The lowest value of the range, which is included. It is the lowest with `reverse` too. */
+  start?: Operand;
+  /** The first value above the range, which is not included. */
+  end?: Operand;
+  /** Leaves out the keys whose field equals `start`. */
+  startExclusive?: boolean;
+  /** Includes the keys whose field equals `end`. */
+  endInclusive?: boolean;
+  /** Takes only the keys whose field of text or bytes begins with this. It excludes `start` and `end`. */
+  prefix?: string | Uint8Array;
+}
+
+/** The options of a query of an index. */
+export interface IndexQueryOptions<T>
+  extends IndexCountOptions, Pick<QueryOptions, 'reverse' | 'limit' | 'keysOnly' | 'pageSize'> {
+  /** Continues behind an entry of an earlier query, or behind the place that a key would have with a value. */
+  after?: { readonly key: Key; readonly value: T | undefined };
+}
+
+/** The options of a page of an index. */
+export interface IndexPageOptions<T> extends IndexQueryOptions<T> {
+  /** The most entries of the page: 100 by default, and 1000 at most. */
+  limit?: number;
+  /** The cursor of the page before, from the same query. An empty one gives the first page. */
+  cursor?: string | null;
+}
+
 /** Which keys a watch follows, and where it begins. */
 export interface WatchOptions {
   /** Delivers the present keys first. It has no effect on a watch that continues at a `cursor`. */
@@ -132,6 +162,13 @@ const PARTITION_OPTIONS = {
   count: { ...STRICT_OPTIONS, names: [...OPTIONS.names, 'prefix', 'start', 'end'] },
   query: { ...STRICT_OPTIONS, names: [...QUERY_OPTIONS.names, 'prefix'] },
   page: { ...STRICT_OPTIONS, names: [...QUERY_OPTIONS.names, 'prefix', 'cursor'] },
+};
+const INDEX_RANGE = ['start', 'end', 'startExclusive', 'endInclusive', 'prefix', 'timeout', 'signal'];
+const INDEX_QUERY = [...INDEX_RANGE, 'after', 'reverse', 'limit', 'keysOnly', 'pageSize'];
+const INDEX_OPTIONS = {
+  count: { ...STRICT_OPTIONS, names: INDEX_RANGE },
+  query: { ...STRICT_OPTIONS, names: INDEX_QUERY },
+  page: { ...STRICT_OPTIONS, names: [...INDEX_QUERY, 'cursor'] },
 };
 const WATCH_OPTIONS: Vocabulary = {
   noun: 'option',
@@ -183,14 +220,35 @@ export function checkedQueryOptions(given: QueryOptions<Key>): QueryOptions<Key>
 
 export function checkedPartitionOptions(call: 'count' | 'query' | 'page', given: PageOptions): PageOptions {
   const options = checkedOptions(given, PARTITION_OPTIONS[call]);
-  const cursor = given.cursor ?? undefined;
-  if (cursor !== undefined && typeof cursor !== 'string') {
-    throw new TypeError(`cursor must be the string that a page has given, not of type ${typeof cursor}`);
-  }
-  return { ...options, ...checkedRange(given), prefix: given.prefix, cursor };
+  return { ...options, ...checkedRange(given), prefix: given.prefix, cursor: checkedCursor(given.cursor) };
 }
 
-function checkedRange<B>(given: Omit<QueryOptions, 'start' | 'end' | 'after'> & { start?: B; end?: B; after?: B }) {
+export function checkedIndexOptions<T>(
+  call: 'count' | 'query' | 'page',
+  given: IndexPageOptions<T>,
+): IndexPageOptions<T> {
+  const { timeout, signal } = checkedOptions(given, INDEX_OPTIONS[call]);
+  const prefix = given.prefix ?? undefined;
+  if (prefix !== undefined && typeof prefix !== 'string' && !types.isUint8Array(prefix)) {
+    throw new TypeError(`prefix must be a string or a Uint8Array, not of type ${typeof prefix}`);
+  }
+  return {
+    ...checkedRange(given),
+    startExclusive: flag('startExclusive', given.startExclusive),
+    endInclusive: flag('endInclusive', given.endInclusive),
+    prefix,
+    cursor: checkedCursor(given.cursor),
+    timeout,
+    signal,
+  };
+}
+
+function checkedCursor(cursor: unknown): string | undefined {
+  if (cursor === undefined || cursor === null || typeof cursor === 'string') return cursor ?? undefined;
+  throw new TypeError(`cursor must be the string that a page has given, not of type ${typeof cursor}`);
+}
+
+function checkedRange<B, A>(given: Omit<QueryOptions, 'start' | 'end' | 'after'> & { start?: B; end?: B; after?: A }) {
   return {
     start: given.start ?? undefined,
     end: given.end ?? undefined,

@@ -6,7 +6,7 @@ import { invalidRequest } from './errors.js';
 import type { Item } from './item.js';
 import type { Key, SortKey } from './key.js';
 import { deleteRange, type NewScope } from './operations/delete-range.js';
-import { MAX_PAGE_SIZE, Query } from './operations/query.js';
+import { pageLimit, Query } from './operations/query.js';
 import { write } from './operations/write.js';
 import {
   checkedOptions,
@@ -21,8 +21,6 @@ import { encodeBound, encodeName, encodeSortKey, encodeText, PartitionKeys } fro
 import type { WriteResult } from './results.js';
 import type { Store } from './store.js';
 import { type PartitionEntry, type Versioned, withSortKey } from './versioned.js';
-
-const DEFAULT_PAGE_LIMIT = 100;
 
 /** A bigint comes back as a number if that can hold it. */
 type Listed<S extends SortKey> = S extends bigint ? number | bigint : S;
@@ -155,10 +153,8 @@ export class Partition<T, S extends SortKey = SortKey> {
    */
   async page(options: PageOptions<S> = {}): Promise<PartitionPage<T, Listed<S>>> {
     const checked = checkedPartitionOptions('page', options);
-    const { limit = DEFAULT_PAGE_LIMIT, reverse = false } = checked;
-    if (limit > MAX_PAGE_SIZE) {
-      throw invalidRequest(`the limit of a page is 1 to ${MAX_PAGE_SIZE}, not ${limit}; use query for more`, this.name);
-    }
+    const limit = pageLimit(this.name, checked.limit);
+    const { reverse = false } = checked;
     const entries: PartitionEntry<T, Listed<S>>[] = [];
     // The entry beyond the limit shows whether there is a next page.
     for await (const entry of this.entries({ ...checked, limit: limit + 1 })) entries.push(entry);

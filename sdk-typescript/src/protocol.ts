@@ -15,6 +15,7 @@ const BOUND_BYTES = 11;
 export const OLDEST_LEVEL = 11;
 /** Nodes of a lower level may ignore the conditions on values and `keepTtl` in a transaction, and write. */
 export const VALUE_CONDITIONS_LEVEL = 12;
+const INDEXES_LEVEL = 12;
 
 export type WriteRequest =
   | { readonly kind: 'put'; readonly message: Required<kv.PutRequest> }
@@ -35,7 +36,10 @@ export type TransactionRequest =
 
 /** A listener hears of these requests. */
 export type ReportedRequest =
-  KeyRequest | TransactionRequest | { readonly kind: 'query'; readonly message: kv.QueryRequest };
+  | KeyRequest
+  | TransactionRequest
+  | { readonly kind: 'query'; readonly message: kv.QueryRequest }
+  | { readonly kind: 'query_index'; readonly message: kv.QueryIndexRequest };
 
 export type Request =
   | ReportedRequest
@@ -52,6 +56,7 @@ export type ResponseTo<R extends Request> = {
   transact_write: kv.TransactWriteResponse;
   transact_get: kv.TransactGetResponse;
   query: kv.QueryResponse;
+  query_index: kv.QueryIndexResponse;
   scan: kv.ScanResponse;
   changes: kv.ChangesResponse;
   topology: GetTopologyResponse;
@@ -85,6 +90,7 @@ export function keyCount({ kind, message }: Request): number {
 
 /** Returns the lowest cluster level at which the request may be sent. */
 export function levelFor({ kind, message }: Request): number {
+  if (kind === 'query_index') return INDEXES_LEVEL;
   if (kind !== 'transact_write') return kind === 'topology' ? 0 : OLDEST_LEVEL;
   const hasLaterField = message.actions.some(
     ({ ifValue, atLeast, atMost, keepTtl }) => keepTtl || (ifValue ?? atLeast ?? atMost) !== undefined,
@@ -164,6 +170,13 @@ export function payloadBytes({ kind, message }: Request): number {
         (sum, field) => sum + field.length,
         0,
       );
+    case 'query_index': {
+      const { bucket, index, equal, start, end, prefix, pageToken, after } = message;
+      return [bucket, index, ...equal, start, end, prefix, pageToken, after?.key, after?.value].reduce(
+        (sum, field) => sum + (field?.length ?? 0),
+        0,
+      );
+    }
     case 'scan':
       return message.bucket.length + message.prefix.length + message.pageToken.length;
     case 'changes':

@@ -20,6 +20,8 @@ export type Reason =
   | 'CONTEXT_REQUIRED'
   | 'CURSOR_EXPIRED'
   | 'DEADLINE'
+  | 'INDEX_NOT_FOUND'
+  | 'INDEX_NOT_READY'
   | 'INTERNAL'
   | 'INTERRUPTED'
   | 'JOIN_REFUSED'
@@ -69,6 +71,8 @@ export const NOTHING_WRITTEN: ReadonlySet<string> = new Set([
   'CONTEXT_INVALID',
   'CONTEXT_REQUIRED',
   'CURSOR_EXPIRED',
+  'INDEX_NOT_FOUND',
+  'INDEX_NOT_READY',
   'KEY_EMPTY',
   'KEY_TOO_LARGE',
   'NODE_DRAINING',

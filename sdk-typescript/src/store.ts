@@ -7,6 +7,7 @@ import { expiryOfPut, lifetime, refuseTouch } from './expiry.js';
 import type {
   GetRequest,
   GetResponse,
+  QueryIndexRequest,
   QueryRequest,
   QueryResponse,
   ReadOptions,
@@ -182,6 +183,13 @@ export class Store implements SharedWriter {
     return this.send(scope, { kind: 'query', message });
   }
 
+  /** Gives the page the form of any query's, with the token as the place to resume after. */
+  async indexPage(scope: Scope, page: Omit<QueryIndexRequest, 'bucket'>): Promise<QueryResponse> {
+    const message = { ...page, bucket: scope.bucket };
+    const { entries, nextPageToken, count } = await this.send(scope, { kind: 'query_index', message });
+    return { entries, resumeAfter: nextPageToken, count };
+  }
+
   /** Runs work in the key's lane. If its turn never comes, the listener hears of that as the given operation. */
   async inLane<T>(scope: Scope, operation: KeyRequest['kind'], work: () => Promise<T>): Promise<T> {
     const began = performance.now();
@@ -293,13 +301,14 @@ export class Store implements SharedWriter {
 
   private report(
     { bucket, key, keyBytes }: Scope,
-    operation: ReportedRequest['kind'],
+    kind: ReportedRequest['kind'],
     { began, attempts, error }: { began: number; attempts: number; error?: QuorateError },
   ): void {
     const { listener } = this.session.settings;
     if (!listener) return;
     const duration = performance.now() - began;
     const startTime = Date.now() - duration;
+    const operation = kind === 'query_index' ? 'query' : kind;
     notify(listener, { operation, bucket, key, keyBytes: Buffer.from(keyBytes), startTime, duration, attempts, error });
   }
 }

@@ -188,6 +188,12 @@ export class Versioned<T> {
     }
   }
 
+  /** @internal */
+  storedValue(): Uint8Array {
+    this.requireValues();
+    return this.stored[0] ?? EMPTY;
+  }
+
   private requireValues(): void {
     if (this.keysOnly)
       throw invalidRequest('a scan or query with keysOnly has no values; omit it, or read the key', this.key);

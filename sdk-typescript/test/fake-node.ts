@@ -53,6 +53,7 @@ export interface Operation {
   transactWrite?: Commit;
   transactGet?: AtomicRead;
   query?: { limit: number };
+  queryIndex?: { limit: number };
 }
 
 export interface Commit {
@@ -99,10 +100,25 @@ export class FakeNode extends EventEmitter {
   afterTopology = () => {};
   /** Every scan returns these keys, on one page. */
   keys: Buffer[] = [];
-  /** Queries get these pages in turn, and then the status of an unknown method. */
-  pages: { entries?: { key: Buffer; context?: Buffer; partial?: boolean }[]; resumeAfter?: Buffer; count?: number }[] =
-    [];
-  readonly queries: { after?: Buffer; limit: number; countOnly?: boolean; keysOnly?: boolean }[] = [];
+  /** Queries, also of indexes, get these pages in turn, and then the status of an unknown method. */
+  pages: {
+    entries?: { key: Buffer; context?: Buffer; partial?: boolean }[];
+    resumeAfter?: Buffer;
+    nextPageToken?: Buffer;
+    count?: number;
+  }[] = [];
+  readonly queries: {
+    after?: Buffer;
+    limit: number;
+    countOnly?: boolean;
+    keysOnly?: boolean;
+    equal?: Buffer[];
+    start?: Buffer;
+    end?: Buffer;
+    pageToken?: Buffer;
+  }[] = [];
+  /** Every query of an index fails for this reason. */
+  refusesIndexes: string | undefined;
   /** The limits of the queries that have come in a stream. */
   readonly streamedQueries: number[] = [];
   /** Each greeting says these. */
@@ -161,6 +177,10 @@ export class FakeNode extends EventEmitter {
         this.queries.push(request);
         const page = this.pages.shift();
         answer(page ? null : { code: grpc.status.UNIMPLEMENTED }, page);
+      },
+      queryIndex: ({ request }: { request: FakeNode['queries'][number] }, answer: grpc.sendUnaryData<object>) => {
+        this.queries.push(request);
+        answer(this.refusesIndexes ? unaryRefusal(this.refusesIndexes) : null, this.pages.shift());
       },
       transactWrite: ({ request }: { request: Commit }, answer: grpc.sendUnaryData<object>) => {
         this.unaryTransactions++;
@@ -260,9 +280,10 @@ export class FakeNode extends EventEmitter {
 
   protected perform(operation: Operation, authorization: string): object {
     const { id, timeout } = operation;
-    if (operation.query) {
-      this.streamedQueries.push(operation.query.limit);
-      return { id, query: this.pages.shift() };
+    const query = operation.query ?? operation.queryIndex;
+    if (query) {
+      this.streamedQueries.push(query.limit);
+      return { id, [operation.query ? 'query' : 'queryIndex']: this.pages.shift() };
     }
     if (operation.transactGet) return { id, transactGet: keysAsValues(operation.transactGet) };
     if (operation.transactWrite) {

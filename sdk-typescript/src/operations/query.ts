@@ -9,27 +9,37 @@ import type { Store } from '../store.js';
 import type { Versioned } from '../versioned.js';
 import { checkListing, listed } from './listing.js';
 
-export const MAX_PAGE_SIZE = 1000;
+const MAX_PAGE_SIZE = 1000;
+const DEFAULT_PAGE_LIMIT = 100;
+
+/** Returns the limit for the method `page` of a handle. */
+export function pageLimit(name: string, limit = DEFAULT_PAGE_LIMIT): number {
+  if (limit <= MAX_PAGE_SIZE) return limit;
+  throw invalidRequest(`the limit of a page is 1 to ${MAX_PAGE_SIZE}, not ${limit}; use query for more`, name);
+}
 
 /**
- * The keys of one partition key in order. It reads each page when a loop needs it. Its state outlives an iterator, so a
- * second loop continues where the first ended.
+ * The keys of one partition key or index in order. It reads each page when a loop needs it. Its state outlives an
+ * iterator, so a second loop continues where the first ended.
  */
 export class Query<T> {
   private readonly range: Pick<QueryRequest, 'start' | 'end' | 'reverse' | 'keysOnly'>;
   /** The entries of the present page that the program has not received yet. */
   private remaining: ScanResponse_Entry[] = [];
-  /** The key behind which the next page begins. This is undefined after the last page. */
+  /** The key or the token behind which the next page begins. This is undefined after the last page. */
   private after: Uint8Array | undefined;
   /** How many keys the limit leaves to later pages. */
   private wanted: number;
   private separator: number | undefined;
+  /** Where the range goes on behind the last page, also if the limit is reached. This is empty at its end. */
+  rest: Uint8Array = EMPTY;
 
   constructor(
     private readonly store: Store,
     private readonly scope: Scope,
     private readonly codec: AnyCodec<T>,
     private readonly options: QueryOptions<Key> & { readonly splitsKeys?: boolean },
+    private readonly fetchPage: Store['queryPage'] = (scope, page) => store.queryPage(scope, page),
   ) {
     checkListing('queries', scope);
     const { reverse = false, keysOnly = false } = options;
@@ -65,7 +75,7 @@ export class Query<T> {
   private fetch(after: Uint8Array, form: { countOnly: boolean; keysOnly?: true }): Promise<QueryResponse> {
     const { timeout, pageSize = MAX_PAGE_SIZE } = this.options;
     const scope = { ...this.scope, deadline: this.store.session.deadlineAfter(timeout) };
-    return this.store.queryPage(scope, { ...this.range, ...form, after, limit: Math.min(this.wanted, pageSize) });
+    return this.fetchPage(scope, { ...this.range, ...form, after, limit: Math.min(this.wanted, pageSize) });
   }
 
   private async readPage(behind: Uint8Array): Promise<void> {
@@ -74,6 +84,7 @@ export class Query<T> {
     if (behind !== this.after) return;
     if (this.options.splitsKeys) this.separator = this.store.session.ring.separator(this.scope.bucket);
     this.remaining = entries;
+    this.rest = after;
     this.wanted -= entries.length;
     // A page that covers only deleted keys is empty, and is not the end.
     this.after = after.length > 0 && this.wanted > 0 ? after : undefined;

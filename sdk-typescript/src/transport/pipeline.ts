@@ -8,6 +8,8 @@ import {
   type PipelineResponse_Outcome,
   ChangesRequest,
   ChangesResponse,
+  QueryIndexRequest,
+  QueryIndexResponse,
   QueryRequest,
   QueryResponse,
   ScanRequest,
@@ -40,6 +42,7 @@ import type { Ticker } from './ticker.js';
 const PIPELINE = '/quorate.kv.v1.KvService/Pipeline';
 const CHANGES = '/quorate.kv.v1.KvService/Changes';
 const QUERY = '/quorate.kv.v1.KvService/Query';
+const QUERY_INDEX = '/quorate.kv.v1.KvService/QueryIndex';
 const SCAN = '/quorate.kv.v1.KvService/Scan';
 const TRANSACT_GET = '/quorate.kv.v1.KvService/TransactGet';
 const TRANSACT_WRITE = '/quorate.kv.v1.KvService/TransactWrite';
@@ -177,7 +180,7 @@ export class Pipeline {
         request = { ...request, message: { ...request.message, startTime } };
       }
       // A page of a scan or a watch takes long at a healthy node too.
-      if (request.kind === 'get' || request.kind === 'query') {
+      if (request.kind === 'get' || request.kind === 'query' || request.kind === 'query_index') {
         attempt.overdueAfterMillis = PATIENCE_MILLIS + roundTripMillis;
       } else if (isTransaction(request)) {
         attempt.overdueAfterMillis = PATIENCE_MILLIS + delayMillis + attempt.keys * PATIENCE_MILLIS_PER_KEY;
@@ -186,6 +189,8 @@ export class Pipeline {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
       } else if (request.kind === 'query' && !this.carriesQuery(request.message)) {
         this.callUnary(attempt, QUERY, serialize(QueryRequest, request.message), QueryResponse);
+      } else if (request.kind === 'query_index' && !this.carriesQuery(request.message)) {
+        this.callUnary(attempt, QUERY_INDEX, serialize(QueryIndexRequest, request.message), QueryIndexResponse);
       } else if (request.kind === 'transact_write' && !this.carriesTransaction(attempt)) {
         this.callUnary(
           attempt,
@@ -217,7 +222,7 @@ export class Pipeline {
     this.stream.write({ operations }, written);
   }
 
-  private carriesQuery({ countOnly, limit }: QueryRequest): boolean {
+  private carriesQuery({ countOnly, limit }: QueryRequest | QueryIndexRequest): boolean {
     return !countOnly && limit <= MAX_STREAMED_QUERY_KEYS && this.greeting?.queries === true;
   }
 
@@ -367,6 +372,7 @@ function operation(id: number, { kind, message }: ReportedRequest, millisLeft: n
     transactWrite: kind === 'transact_write' ? message : undefined,
     transactGet: kind === 'transact_get' ? message : undefined,
     query: kind === 'query' ? message : undefined,
+    queryIndex: kind === 'query_index' ? message : undefined,
   };
 }
 
@@ -380,6 +386,7 @@ function resultOf(outcome: PipelineResponse_Outcome, address: string): Response 
     outcome.updateSet ??
     outcome.transactWrite ??
     outcome.transactGet ??
-    outcome.query;
+    outcome.query ??
+    outcome.queryIndex;
   return response ?? new QuorateError('UNKNOWN', `${address} sent an empty answer`);
 }

@@ -162,6 +162,34 @@ export interface QueryResponse {
   count: bigint;
 }
 
+export interface QueryIndexRequest {
+  bucket: string;
+  index: string;
+  equal: Uint8Array[];
+  start?: Uint8Array | undefined;
+  end?: Uint8Array | undefined;
+  startExclusive: boolean;
+  endInclusive: boolean;
+  prefix: Uint8Array;
+  reverse: boolean;
+  limit: number;
+  keysOnly: boolean;
+  pageToken?: Uint8Array | undefined;
+  after?: QueryIndexRequest_Position | undefined;
+  countOnly: boolean;
+}
+
+export interface QueryIndexRequest_Position {
+  key: Uint8Array;
+  value: Uint8Array;
+}
+
+export interface QueryIndexResponse {
+  entries: ScanResponse_Entry[];
+  nextPageToken: Uint8Array;
+  count: bigint;
+}
+
 export interface ChangesRequest {
   bucket: string;
   prefix: Uint8Array;
@@ -195,6 +223,7 @@ export interface PipelineRequest_Operation {
   transactWrite?: TransactWriteRequest | undefined;
   transactGet?: TransactGetRequest | undefined;
   query?: QueryRequest | undefined;
+  queryIndex?: QueryIndexRequest | undefined;
 }
 
 export interface PipelineResponse {
@@ -232,6 +261,7 @@ export interface PipelineResponse_Outcome {
   transactWrite?: TransactWriteResponse | undefined;
   transactGet?: TransactGetResponse | undefined;
   query?: QueryResponse | undefined;
+  queryIndex?: QueryIndexResponse | undefined;
 }
 
 export interface TransactWriteRequest {
@@ -2085,6 +2115,338 @@ export const QueryResponse: MessageFns<QueryResponse> = {
   },
 };
 
+function createBaseQueryIndexRequest(): QueryIndexRequest {
+  return {
+    bucket: "",
+    index: "",
+    equal: [],
+    start: undefined,
+    end: undefined,
+    startExclusive: false,
+    endInclusive: false,
+    prefix: new Uint8Array(0),
+    reverse: false,
+    limit: 0,
+    keysOnly: false,
+    pageToken: undefined,
+    after: undefined,
+    countOnly: false,
+  };
+}
+
+export const QueryIndexRequest: MessageFns<QueryIndexRequest> = {
+  encode(message: QueryIndexRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bucket !== "") {
+      writer.uint32(10).string(message.bucket);
+    }
+    if (message.index !== "") {
+      writer.uint32(18).string(message.index);
+    }
+    for (const v of message.equal) {
+      writer.uint32(26).bytes(v!);
+    }
+    if (message.start !== undefined) {
+      writer.uint32(34).bytes(message.start);
+    }
+    if (message.end !== undefined) {
+      writer.uint32(42).bytes(message.end);
+    }
+    if (message.startExclusive !== false) {
+      writer.uint32(48).bool(message.startExclusive);
+    }
+    if (message.endInclusive !== false) {
+      writer.uint32(56).bool(message.endInclusive);
+    }
+    if (message.prefix.length !== 0) {
+      writer.uint32(66).bytes(message.prefix);
+    }
+    if (message.reverse !== false) {
+      writer.uint32(72).bool(message.reverse);
+    }
+    if (message.limit !== 0) {
+      writer.uint32(80).uint32(message.limit);
+    }
+    if (message.keysOnly !== false) {
+      writer.uint32(88).bool(message.keysOnly);
+    }
+    if (message.pageToken !== undefined) {
+      writer.uint32(98).bytes(message.pageToken);
+    }
+    if (message.after !== undefined) {
+      QueryIndexRequest_Position.encode(message.after, writer.uint32(106).fork()).join();
+    }
+    if (message.countOnly !== false) {
+      writer.uint32(112).bool(message.countOnly);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryIndexRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryIndexRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.bucket = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.index = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.equal.push(reader.bytes());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.start = reader.bytes();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.end = reader.bytes();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.startExclusive = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.endInclusive = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.prefix = reader.bytes();
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.reverse = reader.bool();
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.limit = reader.uint32();
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.keysOnly = reader.bool();
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.pageToken = reader.bytes();
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.after = QueryIndexRequest_Position.decode(reader, reader.uint32());
+            continue;
+          }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.countOnly = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseQueryIndexRequest_Position(): QueryIndexRequest_Position {
+  return { key: new Uint8Array(0), value: new Uint8Array(0) };
+}
+
+export const QueryIndexRequest_Position: MessageFns<QueryIndexRequest_Position> = {
+  encode(message: QueryIndexRequest_Position, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key.length !== 0) {
+      writer.uint32(10).bytes(message.key);
+    }
+    if (message.value.length !== 0) {
+      writer.uint32(18).bytes(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryIndexRequest_Position {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryIndexRequest_Position();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.bytes();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.bytes();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseQueryIndexResponse(): QueryIndexResponse {
+  return { entries: [], nextPageToken: new Uint8Array(0), count: 0n };
+}
+
+export const QueryIndexResponse: MessageFns<QueryIndexResponse> = {
+  encode(message: QueryIndexResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.entries) {
+      ScanResponse_Entry.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.nextPageToken.length !== 0) {
+      writer.uint32(18).bytes(message.nextPageToken);
+    }
+    if (message.count !== 0n) {
+      if (BigInt.asUintN(64, message.count) !== message.count) {
+        throw new globalThis.Error("value provided for field message.count of type uint64 too large");
+      }
+      writer.uint32(24).uint64(message.count);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QueryIndexResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQueryIndexResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.entries.push(ScanResponse_Entry.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.nextPageToken = reader.bytes();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.count = reader.uint64() as bigint;
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseChangesRequest(): ChangesRequest {
   return {
     bucket: "",
@@ -2353,6 +2715,7 @@ function createBasePipelineRequest_Operation(): PipelineRequest_Operation {
     transactWrite: undefined,
     transactGet: undefined,
     query: undefined,
+    queryIndex: undefined,
   };
 }
 
@@ -2390,6 +2753,9 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
     }
     if (message.query !== undefined) {
       QueryRequest.encode(message.query, writer.uint32(82).fork()).join();
+    }
+    if (message.queryIndex !== undefined) {
+      QueryIndexRequest.encode(message.queryIndex, writer.uint32(90).fork()).join();
     }
     return writer;
   },
@@ -2485,6 +2851,14 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
             }
 
             message.query = QueryRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.queryIndex = QueryIndexRequest.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -2815,6 +3189,7 @@ function createBasePipelineResponse_Outcome(): PipelineResponse_Outcome {
     transactWrite: undefined,
     transactGet: undefined,
     query: undefined,
+    queryIndex: undefined,
   };
 }
 
@@ -2852,6 +3227,9 @@ export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
     }
     if (message.query !== undefined) {
       QueryResponse.encode(message.query, writer.uint32(82).fork()).join();
+    }
+    if (message.queryIndex !== undefined) {
+      QueryIndexResponse.encode(message.queryIndex, writer.uint32(90).fork()).join();
     }
     return writer;
   },
@@ -2947,6 +3325,14 @@ export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
             }
 
             message.query = QueryResponse.decode(reader, reader.uint32());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.queryIndex = QueryIndexResponse.decode(reader, reader.uint32());
             continue;
           }
         }
