@@ -1,17 +1,24 @@
 package dev.quorate.core;
 
+import dev.quorate.core.coordination.index.BuildVoters;
 import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.membership.Electorate;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
+import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.storage.ShardStorage;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.Topology;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of a node, put together: the whole node on the first loop, and a shard and a router on each. */
 record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
@@ -50,7 +57,7 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
             shards.add(new Shard(config, node.with(storage), seenAs.apply(services), range, ports));
         }
         shards.forEach(ofWhole::add);
-        shards.get(Loops.FIRST).buildIndexesFor(whole.topology());
+        shards.get(Loops.FIRST).buildIndexesFor(new OwnVoters(config.self(), whole.topology()));
         for (ShardRange range : ranges) {
             Loops ways = loops.get(range.loop());
             contexts.get(range.loop()).time().pollsBy(() -> ways.send(Loops.FIRST, whole.timekeeper()::poll));
@@ -62,6 +69,23 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
                 .map(range -> new Router(whole, shards, shards.get(range.loop()), loops.get(range.loop())))
                 .toList();
         return new NodeAssembly(whole, List.copyOf(shards), routers);
+    }
+
+    private record OwnVoters(NodeId self, Topology topology) implements BuildVoters {
+        @Override
+        public boolean leads() {
+            return self.equals(topology.leadingVoter());
+        }
+
+        @Override
+        public void noteProgress(Index built, Consumer<@Nullable String> done) {
+            topology.noteIndexProgress(
+                    built,
+                    outcome -> done.accept(
+                            outcome instanceof ChangeOutcome.Rejected refused
+                                    ? refused.rejection().toString()
+                                    : null));
+        }
     }
 
     private static RemoteNode remote(WholeNode whole, int loop, NodeContext node, Loops loops) {

@@ -6,6 +6,7 @@ import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.Inspection;
 import dev.quorate.core.coordination.feed.ChangeCoordinator;
+import dev.quorate.core.coordination.index.BuildVoters;
 import dev.quorate.core.coordination.index.Indexes;
 import dev.quorate.core.coordination.transaction.TransactionCoordinator;
 import dev.quorate.core.coordination.transaction.TransactionPause;
@@ -63,7 +64,6 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.UnlistedLeaves;
 import dev.quorate.core.sweep.Sweep;
-import dev.quorate.core.topology.Topology;
 import dev.quorate.core.transfer.Transfers;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CursorToken;
@@ -153,9 +153,7 @@ public final class Shard {
                 mint,
                 capacity,
                 throttle,
-                compression,
-                ports.fields(),
-                anyShard,
+                new Coordinator.CoordinatorPorts(compression, ports.fields(), anyShard),
                 config.clusterKey());
         this.transactions = coordinator.forTransactions(anyShard);
         this.hints = new HintDelivery(replica, config.handoff(), throttle);
@@ -328,8 +326,8 @@ public final class Shard {
     }
 
     /** Only for the first loop. */
-    void buildIndexesFor(Topology topology) {
-        indexes().buildFor(topology, throttle);
+    void buildIndexesFor(BuildVoters voters) {
+        indexes().buildFor(voters, throttle);
     }
 
     public FitnessMonitor monitor() {

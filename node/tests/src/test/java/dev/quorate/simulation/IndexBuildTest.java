@@ -89,6 +89,24 @@ class IndexBuildTest {
     }
 
     @Test
+    void aBuildThatCannotMarkItsIndexAsReadySaysSo() {
+        IndexStory story = IndexStory.with();
+        story.put(1, KEY, in("Oslo"));
+        story.park(IndexStory::storesEntry);
+        story.create(BY_CITY);
+        story.awaitParked();
+        story.refuse(message -> message.request() instanceof PeerRequest.OfTopology);
+        story.park(message -> false);
+        story.pass(15_000);
+
+        assertNotReady(story);
+        assertThat(progress(story, 2).obstacle()).contains("the ring cannot change", "NO_VOTER_MAJORITY");
+
+        story.heal();
+        story.awaitReady(BY_CITY);
+    }
+
+    @Test
     void aBuildWaitsAtAnOversizedValueAndNotesItsProgress() {
         IndexStory story = IndexStory.with();
         List<String> keys = story.fill(20, in("Oslo"));

@@ -17,7 +17,7 @@ public interface IndexUpkeep {
 
     /** Why the request cannot correct its index for that state; null if it can. */
     @Nullable
-    Failure objectionToReindex(RegisterOperation.Reindex request, RegisterState state);
+    Failure objectionToReindex(RegisterOperation.CorrectIndex request, RegisterState state);
 
     BatchEntries forBatch(Key key);
 
@@ -29,7 +29,7 @@ public interface IndexUpkeep {
          * @param reindexes the requests of that kind which the attempt answers
          * @return the entries that a majority of their owners must have before the accept
          */
-        List<Key> missing(RegisterState latest, RegisterState next, List<RegisterOperation.Reindex> reindexes);
+        List<Key> missing(RegisterState latest, RegisterState next, List<RegisterOperation.CorrectIndex> reindexes);
 
         /** @param done receives null when all are stored, and otherwise the failure for the requests that need them */
         void store(List<Key> entries, long ballot, long asOf, Consumer<@Nullable Failure> done);

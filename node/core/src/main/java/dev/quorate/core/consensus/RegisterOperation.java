@@ -54,7 +54,7 @@ public sealed interface RegisterOperation {
      *
      * @param staleEntry is deleted unless the chosen state has it; null for a build, which stores all entries of the state
      */
-    record Reindex(Key key, int indexId, @Nullable Key staleEntry) implements RegisterOperation {
+    record CorrectIndex(Key key, int indexId, @Nullable Key staleEntry) implements RegisterOperation {
         @Override
         public boolean waitsFor(Intent intent) {
             return false;

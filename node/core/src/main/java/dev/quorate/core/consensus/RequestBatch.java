@@ -388,10 +388,10 @@ final class RequestBatch {
         });
     }
 
-    private static List<RegisterOperation.Reindex> reindexesIn(List<PlannedAnswer> answers) {
-        List<RegisterOperation.Reindex> reindexes = new ArrayList<>(0);
+    private static List<RegisterOperation.CorrectIndex> reindexesIn(List<PlannedAnswer> answers) {
+        List<RegisterOperation.CorrectIndex> reindexes = new ArrayList<>(0);
         for (PlannedAnswer planned : answers) {
-            if (planned.request.operation() instanceof RegisterOperation.Reindex reindex
+            if (planned.request.operation() instanceof RegisterOperation.CorrectIndex reindex
                     && planned.result instanceof Result.Answered) {
                 reindexes.add(reindex);
             }

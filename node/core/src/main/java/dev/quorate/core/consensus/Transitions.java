@@ -65,7 +65,7 @@ final class Transitions {
         if (state.intent() != null && operation.waitsFor(state.intent())) {
             return Result.of(state);
         }
-        if (operation instanceof RegisterOperation.Reindex reindex) {
+        if (operation instanceof RegisterOperation.CorrectIndex reindex) {
             Failure objection = indexes.objectionToReindex(reindex, state);
             return objection == null ? Result.of(state) : Result.failed(objection);
         }

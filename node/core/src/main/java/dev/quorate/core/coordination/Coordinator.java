@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination;
 
+import dev.quorate.core.consensus.Registers;
 import dev.quorate.core.coordination.feed.ChangeCoordinator;
 import dev.quorate.core.coordination.index.FieldReader;
 import dev.quorate.core.coordination.index.IndexWrites;
@@ -75,6 +76,9 @@ import org.jspecify.annotations.Nullable;
  * sloppy, this node coordinates it as a fallback. Confined to the event loop.
  */
 public final class Coordinator {
+    /** @param own the keys and entries of an index may belong to other shards of this node */
+    public record CoordinatorPorts(ValueCompression compression, FieldReader fields, OwnNode own) {}
+
     /** Enough for the rest of a usual window. The longer one of a burst puts times ahead by less than a restart does (rules.md A15). */
     private static final long LONGEST_WINDOW_WAIT_MILLIS = 1_000;
 
@@ -113,10 +117,9 @@ public final class Coordinator {
             DotMint mint,
             Capacity capacity,
             BackgroundThrottle throttle,
-            ValueCompression compression,
-            FieldReader fields,
-            OwnNode own,
+            CoordinatorPorts ports,
             Bytes clusterKey) {
+        OwnNode own = ports.own();
         this.local = local;
         this.node = local.node();
         this.ownership = local.ownership();
@@ -124,7 +127,7 @@ public final class Coordinator {
         this.dated = new DatedAnswers(node);
         this.replicaSide = replicaSide;
         this.capacity = capacity;
-        this.compression = compression;
+        this.compression = ports.compression();
         AnswerSize sizes = new AnswerSize(local.config(), compression);
         Fallbacks fallbacks = new Fallbacks(node.ring());
         LocalDatacenter datacenter = new LocalDatacenter(node.self(), node.ring());
@@ -136,15 +139,26 @@ public final class Coordinator {
         this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, quorums, ranking);
         this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, quorums, reads, ledger);
         this.forwarder = new Forwarder(local, datacenter, ranking);
-        this.indexWrites = new IndexWrites(local, replicaSide, reads, forwarder, capacity, fields, compression, own);
+        this.indexWrites =
+                new IndexWrites(local, replicaSide, reads, forwarder, capacity, ports.fields(), compression, own);
         this.registers = new RegisterCoordinator(
-                local, replicaSide.rescue(), capacity, reads, compression, indexWrites, forwarder, ranking, ledger);
+                local,
+                new Registers(
+                        local,
+                        replicaSide.rescue(),
+                        capacity,
+                        compression,
+                        indexWrites,
+                        ranking,
+                        reads::reachableInOrder),
+                forwarder,
+                ranking,
+                ledger);
         monitor.onTick(registers::review);
         this.scans =
                 new ScanCoordinator(local, gate, registers, datacenter, capacity, throttle, new ScanToken(clusterKey));
         this.queries = new QueryCoordinator(local, gate, capacity, quorums, reads, registers, forwarder, ranking);
-        this.indexes = new Indexes(
-                local, gate, capacity, indexWrites, forwarder, registers, queries, scans.ofAllOwners(own), own);
+        this.indexes = new Indexes(local, gate, capacity, indexWrites, registers, queries, scans.ofAllOwners(own), own);
         this.queryPages = new QueryPages(local, capacity, replicaSide.rescue());
         this.spanPages = new SpanPages(local, capacity, replicaSide.rescue());
         this.asFallback =

@@ -1,5 +1,6 @@
 package dev.quorate.simulation.workload;
 
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.Index;
@@ -40,7 +41,20 @@ record IndexOperator(Stage stage, SimRandom random) {
 
     /** A healed cluster must finish every build. */
     void awaitBuilds() {
-        stage.await("the end of all builds", () -> indexes().all().stream().allMatch(Index::isReady), () -> {});
+        stage.await(
+                "the end of all builds",
+                () -> indexes().all().stream().allMatch(Index::isReady),
+                this::recoverLostVoters);
+    }
+
+    /** No index becomes ready while the ring cannot change. A node says so if too many voters lack their votes, and names the command. */
+    private void recoverLostVoters() {
+        ask(topology -> {
+            List<NodeId> lost = topology.votersLostForGood();
+            if (!lost.isEmpty()) {
+                topology.recover(lost, topology.recoveryConfirmation(lost), PATIENCE, counting("index_recoveries"));
+            }
+        });
     }
 
     private void ask(Consumer<Topology> request) {

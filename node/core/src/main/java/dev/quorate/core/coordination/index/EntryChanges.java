@@ -37,12 +37,12 @@ final class EntryChanges implements IndexUpkeep.BatchEntries {
     }
 
     @Override
-    public List<Key> missing(RegisterState latest, RegisterState next, List<RegisterOperation.Reindex> reindexes) {
+    public List<Key> missing(RegisterState latest, RegisterState next, List<RegisterOperation.CorrectIndex> reindexes) {
         proposed = entries.of(key, next);
         Set<Key> present = entries.of(key, latest).keys();
         met.addAll(present);
         List<Integer> built = new ArrayList<>(0);
-        for (RegisterOperation.Reindex reindex : reindexes) {
+        for (RegisterOperation.CorrectIndex reindex : reindexes) {
             if (reindex.staleEntry() == null) {
                 built.add(reindex.indexId());
             } else {

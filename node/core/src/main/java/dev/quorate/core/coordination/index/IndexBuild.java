@@ -68,6 +68,11 @@ final class IndexBuild {
         return index;
     }
 
+    /** All entries are stored, but the mark as ready was refused. */
+    void awaitRing(String refusal) {
+        obstacle = "all entries are stored, but the ring cannot change: " + refusal + ". See 'kvctl cluster status'";
+    }
+
     /** Empty unless the last step has failed. */
     String obstacle() {
         return obstacle;

@@ -7,7 +7,6 @@ import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.RateRange;
-import dev.quorate.core.topology.Topology;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +28,7 @@ final class IndexBuilder {
 
     private final Indexes indexes;
     private final NodeContext node;
-    private final Topology topology;
+    private final BuildVoters voters;
     private final BackgroundThrottle throttle;
     private final Metrics.Counter visited;
     // By the id of the index.
@@ -46,10 +45,10 @@ final class IndexBuilder {
         }
     }
 
-    IndexBuilder(Indexes indexes, Topology topology, BackgroundThrottle throttle) {
+    IndexBuilder(Indexes indexes, BuildVoters voters, BackgroundThrottle throttle) {
         this.indexes = indexes;
         this.node = indexes.local.node();
-        this.topology = topology;
+        this.voters = voters;
         this.throttle = throttle;
         throttle.limit(BackgroundActivity.INDEX_BUILD, KEYS_PER_SECOND, RateRange.UNLIMITED);
         this.visited = node.metrics().counter("index_build_keys_total", "Keys that builds of indexes have passed");
@@ -91,7 +90,7 @@ final class IndexBuilder {
 
     private void next() {
         List<Index> unready = unready();
-        List<Index> own = node.self().equals(topology.leadingVoter()) ? unready : List.of();
+        List<Index> own = voters.leads() ? unready : List.of();
         builds.keySet().retainAll(own.stream().map(Index::id).toList());
         own.forEach(index -> builds.computeIfAbsent(index.id(), id -> new RunningBuild(index)));
         running = !unready.isEmpty();
@@ -120,7 +119,10 @@ final class IndexBuilder {
 
     private void note(RunningBuild due) {
         Index built = due.build.index();
-        topology.noteIndexProgress(built, outcome -> {
+        voters.noteProgress(built, refusal -> {
+            if (built.isReady() && refusal != null) {
+                due.build.awaitRing(refusal);
+            }
             // The ring shows whether the index is ready. Until it does, the note is repeated.
             due.dueNanos = node.clock().nanos() + (built.isReady() ? INTERVAL.toNanos() : 0);
             due.noteDueNanos = node.clock().nanos() + NOTE_INTERVAL.toNanos();

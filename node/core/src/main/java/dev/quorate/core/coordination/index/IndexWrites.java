@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination.index;
 
-import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.consensus.IndexUpkeep;
 import dev.quorate.core.consensus.RegisterOperation;
 import dev.quorate.core.coordination.read.ReadCoordinator;
@@ -16,6 +15,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
@@ -28,6 +28,7 @@ public final class IndexWrites implements IndexUpkeep {
     final FieldReader reader;
     final EntryKeys entries;
     final EntryWriter writer;
+    final Reindexer reindexer;
     PartitionObserver observer = PartitionObserver.NONE;
 
     private final LocalReplica local;
@@ -47,6 +48,7 @@ public final class IndexWrites implements IndexUpkeep {
         this.reader = reader;
         this.entries = new EntryKeys(local.keyspace(), local.node().ring(), reader, compression);
         this.writer = new EntryWriter(local, forwarder, capacity, own);
+        this.reindexer = new Reindexer(local, forwarder, own);
         this.replication = new EntryReplication(local, side, reads);
     }
 
@@ -57,7 +59,7 @@ public final class IndexWrites implements IndexUpkeep {
     }
 
     @Override
-    public @Nullable Failure objectionToReindex(RegisterOperation.Reindex request, RegisterState state) {
+    public @Nullable Failure objectionToReindex(RegisterOperation.CorrectIndex request, RegisterState state) {
         if (local.keyspace().indexesOf(request.key().bucketId()).withId(request.indexId()) == null) {
             return Failure.of(Failure.Kind.INDEX_NOT_FOUND)
                     .with("node", local.node().self());
@@ -79,7 +81,9 @@ public final class IndexWrites implements IndexUpkeep {
 
     /** Answers a request whose row this node has. */
     public void store(PeerRequest.StoreEntry request, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
-        if (!request.forBuild() && IndexEntry.isEntry(request.object()) && !request.object().isDeleted()) {
+        if (!request.forBuild()
+                && IndexEntry.isEntry(request.object())
+                && !request.object().isDeleted()) {
             observer.used(request.key(), request.object().siblings().get(0).value(), /* isQuery= */ false);
         }
         replication.store(request, hash, timeout, answer);

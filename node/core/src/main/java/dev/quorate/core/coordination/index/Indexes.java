@@ -1,11 +1,10 @@
 package dev.quorate.core.coordination.index;
 
-import dev.quorate.core.model.Bytes;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.query.QueryCoordinator;
 import dev.quorate.core.coordination.request.ClientGate;
-import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.coordination.scan.AllOwnersScan;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -24,7 +23,6 @@ import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.TaskWindow;
-import dev.quorate.core.topology.Topology;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -68,7 +66,6 @@ public final class Indexes {
             ClientGate gate,
             Capacity capacity,
             IndexWrites writes,
-            Forwarder forwarder,
             RegisterCoordinator registers,
             QueryCoordinator queries,
             AllOwnersScan scan,
@@ -82,7 +79,7 @@ public final class Indexes {
         this.queries = queries;
         this.scan = scan;
         this.own = own;
-        this.reindexer = new Reindexer(local, forwarder, own);
+        this.reindexer = writes.reindexer;
         Metrics metrics = node.metrics();
         this.pages = metrics.counter("index_pages_total", "Pages of queries of indexes coordinated");
         this.gets = metrics.counter("index_gets_total", "Keys read for queries of indexes");
@@ -92,8 +89,8 @@ public final class Indexes {
     }
 
     /** Makes this shard the one that builds indexes for its node. Call it before {@link #start}. */
-    public void buildFor(Topology topology, BackgroundThrottle throttle) {
-        builder = new IndexBuilder(this, topology, throttle);
+    public void buildFor(BuildVoters voters, BackgroundThrottle throttle) {
+        builder = new IndexBuilder(this, voters, throttle);
     }
 
     public void start() {
@@ -113,7 +110,8 @@ public final class Indexes {
         }
         pages.increment();
         Consumer<Result<IndexAnswer>> observed = result -> {
-            Bytes listed = result instanceof Result.Answered<IndexAnswer> page && !page.answer().keys().isEmpty()
+            Bytes listed = result instanceof Result.Answered<IndexAnswer> page
+                            && !page.answer().keys().isEmpty()
                     ? page.answer().keys().get(0).key()
                     : Bytes.EMPTY;
             writes.observer.used(checked.group(), listed, /* isQuery= */ true);

@@ -1,10 +1,8 @@
 package dev.quorate.core.coordination.linearizable;
 
 import dev.quorate.core.consensus.Chosen;
-import dev.quorate.core.consensus.IndexUpkeep;
 import dev.quorate.core.consensus.RegisterOperation;
 import dev.quorate.core.consensus.Registers;
-import dev.quorate.core.coordination.read.ReadCoordinator;
 import dev.quorate.core.coordination.request.DatedAnswers;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.coordination.write.RequestLedger;
@@ -32,10 +30,7 @@ import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.replica.RecordRescue;
-import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.version.CausalContext;
@@ -66,18 +61,10 @@ public final class RegisterCoordinator {
     private final DatedAnswers dated;
 
     public RegisterCoordinator(
-            LocalReplica local,
-            RecordRescue rescue,
-            Capacity capacity,
-            ReadCoordinator reads,
-            ValueCompression compression,
-            IndexUpkeep indexes,
-            Forwarder forwarder,
-            OwnerRanking ranking,
-            RequestLedger ledger) {
+            LocalReplica local, Registers registers, Forwarder forwarder, OwnerRanking ranking, RequestLedger ledger) {
         this.local = local;
         this.node = local.node();
-        this.registers = new Registers(local, rescue, capacity, compression, indexes, ranking, reads::reachableInOrder);
+        this.registers = registers;
         this.waits = new IntentWaits(node, registers);
         this.forwarder = forwarder;
         this.ranking = ranking;
@@ -227,7 +214,7 @@ public final class RegisterCoordinator {
         }
         Key stale = request.staleEntry().isEmpty() ? null : new Key(request.indexId(), request.staleEntry());
         registers.submit(
-                new RegisterOperation.Reindex(request.key(), request.indexId(), stale),
+                new RegisterOperation.CorrectIndex(request.key(), request.indexId(), stale),
                 request.key(),
                 hash,
                 timeout,
