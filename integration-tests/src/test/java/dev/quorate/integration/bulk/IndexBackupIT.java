@@ -3,7 +3,7 @@ package dev.quorate.integration.bulk;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
-import dev.quorate.integration.cluster.Starvation;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
