@@ -29,6 +29,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.runtime.Cancellation;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -177,7 +178,13 @@ public final class Router {
     /** One page of a change feed. This loop coordinates it. */
     public CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
             ClientChanges request, @Nullable Duration timeout) {
-        return own.changes(request, this::onPeerRequest, timeout);
+        return changes(request, timeout, new Cancellation());
+    }
+
+    /** The same, but the cancellation ends its wait for a change. */
+    public CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
+            ClientChanges request, @Nullable Duration timeout, Cancellation cancellation) {
+        return own.changes(request, this::onPeerRequest, timeout, cancellation);
     }
 
     /** This loop coordinates it, whichever shards have its keys. */

@@ -49,6 +49,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
+import dev.quorate.core.runtime.Cancellation;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ClusterClock;
 import dev.quorate.core.runtime.Metrics;
@@ -393,8 +394,8 @@ public final class Shard {
     }
 
     CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
-            ClientChanges request, OwnNode own, @Nullable Duration timeout) {
-        return admitted(timeout, (left, done) -> changes.read(request, own, left, done));
+            ClientChanges request, OwnNode own, @Nullable Duration timeout, Cancellation cancellation) {
+        return admitted(timeout, (left, done) -> changes.read(request, own, left, cancellation, done));
     }
 
     CompletionStage<Result<ClientTransaction.TransactionAnswer>> transact(

@@ -26,6 +26,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
+import dev.quorate.core.runtime.Cancellation;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
@@ -223,10 +224,15 @@ final class FeedWorld {
     }
 
     CompletableFuture<Result<ChangesAnswer>> ask(Duration wait, Duration timeout, boolean delivers) {
+        return ask(wait, timeout, delivers, new Cancellation());
+    }
+
+    CompletableFuture<Result<ChangesAnswer>> ask(
+            Duration wait, Duration timeout, boolean delivers, Cancellation cancellation) {
         ClientChanges request =
                 new ClientChanges(Bucket.DEFAULT_NAME, Bytes.utf8(prefix), firstHash, KeyHash.HIGHEST, cursor, wait);
         CompletableFuture<Result<ChangesAnswer>> result =
-                d.core().router().changes(request, timeout).toCompletableFuture();
+                d.core().router().changes(request, timeout, cancellation).toCompletableFuture();
         if (delivers) {
             cluster.deliver();
         }

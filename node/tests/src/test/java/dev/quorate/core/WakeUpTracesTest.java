@@ -11,6 +11,7 @@ import dev.quorate.core.peer.ChangeFilter;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.WakeUpNotes;
+import dev.quorate.core.runtime.Cancellation;
 import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.List;
@@ -242,6 +243,36 @@ class WakeUpTracesTest {
         assertThat(calls).allSatisfy(call -> assertThat(take(call).missing()).isEmpty());
         assertThat(delivered).isEqualTo(1000);
         assertThat(count("changes_pages_refused_total")).isZero();
+    }
+
+    @Test
+    void aCancellationEndsASleepingCallWithoutARound() {
+        Cancellation cancellation = new Cancellation();
+        var call = world.ask(Duration.ofSeconds(20), LONG, true, cancellation);
+        pass(AT_ONCE_MILLIS);
+        assertThat(call).isNotDone();
+        long before = rounds();
+
+        cancellation.cancel();
+
+        assertThat(take(call).keys()).isEmpty();
+        world.put(KEY, "1");
+        pass(PeerRequest.WakeUp.ASKED_FOR.toMillis());
+        assertThat(rounds()).isEqualTo(before);
+    }
+
+    @Test
+    void aCallThatIsCancelledDuringARoundEndsWithIt() {
+        world.cluster.hold(message -> message.reply() instanceof PeerReply.ChangesListed);
+        Cancellation cancellation = new Cancellation();
+        var call = world.ask(WAIT, LONG, true, cancellation);
+        pass(AT_ONCE_MILLIS);
+
+        cancellation.cancel();
+        world.cluster.releaseAll();
+        pass(AT_ONCE_MILLIS);
+
+        assertThat(take(call).keys()).isEmpty();
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.Cancellation;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
@@ -93,6 +94,7 @@ public final class ChangeCoordinator {
         this.expired =
                 metrics.counter("changes_cursors_expired_total", "Calls of change feeds refused: expired cursor");
         this.refused = metrics.counter("changes_calls_refused_total", "Calls of change feeds refused: too many");
+        metrics.gauge("changes_calls", "Calls of change feeds under way, with those that wait", () -> calls);
         metrics.gauge("changes_rounds_waiting", "Rounds of change feeds that wait for their turn", dueRounds::size);
         this.onArrival =
                 metrics.counter("changes_first_rounds_total", "Rounds of change feeds with which a call began");
@@ -102,7 +104,12 @@ public final class ChangeCoordinator {
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
-    public void read(ClientChanges request, OwnNode own, Duration timeout, Consumer<Result<ChangesAnswer>> done) {
+    public void read(
+            ClientChanges request,
+            OwnNode own,
+            Duration timeout,
+            Cancellation cancellation,
+            Consumer<Result<ChangesAnswer>> done) {
         if (calls >= MAX_CALLS) {
             refused.increment();
             done.accept(Result.failed(Failure.of(Failure.Kind.OVERLOADED)
@@ -112,7 +119,7 @@ public final class ChangeCoordinator {
         }
         try {
             ClientGate.checkFilters(request.prefix(), request.first(), request.last());
-            new FeedCall(request, own, timeout, done).begin();
+            new FeedCall(request, own, timeout, cancellation, done).begin();
         } catch (RefusedException invalid) {
             done.accept(Result.failed(invalid.failure()));
         }
@@ -147,6 +154,7 @@ public final class ChangeCoordinator {
     private final class FeedCall {
         private final ClientChanges request;
         private final OwnNode own;
+        private final Cancellation cancellation;
         private final Consumer<Result<ChangesAnswer>> done;
         private final Bytes filters;
         private final long deadlineNanos;
@@ -163,13 +171,19 @@ public final class ChangeCoordinator {
         private boolean polls;
         // Since the last round began.
         private boolean woken;
-        // Whether its pause is one that a wake-up ends.
-        private boolean asleep;
+        // Answers with the page of the last round. Set only in a pause that a wake-up ends.
+        private @Nullable Runnable endOfSleep;
 
-        FeedCall(ClientChanges request, OwnNode own, Duration timeout, Consumer<Result<ChangesAnswer>> done)
+        FeedCall(
+                ClientChanges request,
+                OwnNode own,
+                Duration timeout,
+                Cancellation cancellation,
+                Consumer<Result<ChangesAnswer>> done)
                 throws RefusedException {
             this.request = request;
             this.own = own;
+            this.cancellation = cancellation;
             this.done = done;
             this.filters = Bytes.utf8(request.bucket() + " " + request.first() + request.last())
                     .concat(request.prefix());
@@ -192,6 +206,7 @@ public final class ChangeCoordinator {
 
         void begin() {
             calls++;
+            cancellation.onCancel(this::cancelled);
             Duration pause = pause();
             if (pause.isZero()) {
                 round(onArrival);
@@ -217,7 +232,7 @@ public final class ChangeCoordinator {
         }
 
         private void endPause() {
-            asleep = false;
+            endOfSleep = null;
             if (pausing.remove(this) && timer != null) {
                 timer.cancel();
             }
@@ -229,8 +244,15 @@ public final class ChangeCoordinator {
                 return;
             }
             woken = true;
-            if (asleep) {
+            if (endOfSleep != null) {
                 after(pause(), () -> round(onWakeUp));
+            }
+        }
+
+        /** A call that does not sleep has a round under way or due, and ends with that. */
+        private void cancelled() {
+            if (endOfSleep != null) {
+                endOfSleep.run();
             }
         }
 
@@ -276,7 +298,9 @@ public final class ChangeCoordinator {
         }
 
         private boolean mayWait() {
-            return !stopping && !node.timeUntil(waitEndNanos).isZero();
+            return !stopping
+                    && !cancellation.isCancelled()
+                    && !node.timeUntil(waitEndNanos).isZero();
         }
 
         private Bucket checkedBucket() throws RefusedException {
@@ -345,7 +369,7 @@ public final class ChangeCoordinator {
             } else {
                 after(MAX_SLEEP, () -> round(polled));
             }
-            asleep = true;
+            endOfSleep = atEndOfWait;
         }
 
         private void answer(ChangeRound.RoundPage page, ChangeCursor next) {
@@ -360,6 +384,7 @@ public final class ChangeCoordinator {
                     failure.kind() == Failure.Kind.QUORUM_NOT_MET || failure.kind() == Failure.Kind.NODE_STARTING;
             if (mayPass
                     && !stopping
+                    && !cancellation.isCancelled()
                     && retries++ < MAX_RETRIES
                     && node.timeUntil(halfTimeNanos).compareTo(FeedPace.INTERVAL) > 0) {
                 after(FeedPace.INTERVAL, () -> round(polled));
