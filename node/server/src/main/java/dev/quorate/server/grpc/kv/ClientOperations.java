@@ -17,6 +17,7 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.Cancellation;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.access.Denial;
 import dev.quorate.server.grpc.ServerContext;
@@ -187,6 +188,7 @@ public final class ClientOperations {
             Result<ClientChanges> request,
             @Nullable Duration timeout,
             long requestBytes,
+            Cancellation cancellation,
             Recipient<ClientChanges.ChangesAnswer> recipient) {
         ClientChanges changes = valid(request, recipient);
         if (changes != null && passes(call.credential().objectionTo(changes), recipient)) {
@@ -195,7 +197,7 @@ public final class ClientOperations {
                     OperationKind.CHANGES,
                     changes.bucket(),
                     null,
-                    new OperationRunner.WatchOperation(router, changes),
+                    new OperationRunner.WatchOperation(router, changes, cancellation),
                     timeout,
                     requestBytes,
                     recipient);

@@ -4,6 +4,7 @@ import com.google.rpc.Status;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.runtime.Cancellation;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.HoldChangesRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -157,8 +158,15 @@ public final class KvGrpcService implements BindableService {
 
     private void changes(ChangesRequest request, StreamObserver<WireMessage> observer) {
         var recipient = new UnaryCall<>(observer, AnswerLayouts::changes);
+        Cancellation cancellation = new Cancellation();
+        ((ServerCallStreamObserver<WireMessage>) observer).setOnCancelHandler(cancellation::cancel);
         operations.changes(
-                CallContext.current(), KvCodec.changes(request), timeLeft(), request.getSerializedSize(), recipient);
+                CallContext.current(),
+                KvCodec.changes(request),
+                timeLeft(),
+                request.getSerializedSize(),
+                cancellation,
+                recipient);
     }
 
     private void transactWrite(TransactWriteRequest request, StreamObserver<WireMessage> observer) {

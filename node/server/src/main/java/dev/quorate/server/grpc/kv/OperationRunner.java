@@ -13,6 +13,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.Cancellation;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.WaitingRead;
 import dev.quorate.server.grpc.CallAdvice;
@@ -46,7 +47,8 @@ final class OperationRunner {
     }
 
     /** It may wait for a change for so long that it must not keep other calls of its connection waiting. */
-    record WatchOperation(Router router, ClientChanges request) implements Operation<ClientChanges.ChangesAnswer> {
+    record WatchOperation(Router router, ClientChanges request, Cancellation cancellation)
+            implements Operation<ClientChanges.ChangesAnswer> {
         private static final Duration LONG = Duration.ofSeconds(1);
 
         boolean isLong() {
@@ -55,7 +57,7 @@ final class OperationRunner {
 
         @Override
         public CompletionStage<Result<ClientChanges.ChangesAnswer>> start(@Nullable Duration timeout) {
-            return router.changes(request, timeout);
+            return router.changes(request, timeout, cancellation);
         }
     }
 
