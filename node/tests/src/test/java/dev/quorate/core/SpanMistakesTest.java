@@ -14,6 +14,7 @@ class SpanMistakesTest {
         Q10_A_HIGHER_PROMISE_IS_SETTLED(SpanTracesTest::aStateBelowAHigherPromiseIsReadByAGet),
         Q10_AN_INTENT_IS_SETTLED(SpanTracesTest::aCountWaitsForACommitWhoseKeyIsStillLocked),
         Q10_A_LINEARIZABLE_VALUE_ENDS_AT_ITS_SECOND(SpanTracesTest::aLinearizableValueEndsAtItsMillisecond),
+        Q10_BALLOTS_ARE_NOT_HASHED_WITH_THEIR_KEYS(SpanTracesTest::ownersWithEqualBallotsOfOtherKeysDiffer),
         Q10_A_SUMMARY_SKIPS_THE_BARRIER(SpanTracesTest::aBlockingCountHasOnlyWhatNoCrashUndoes),
         Q10_A_RECOVERING_OWNER_SUMMARISES(SpanTracesTest::anOwnerThatHasLostItsDiskSummarisesNothing),
         Q10_A_REVERSE_QUERY_SKIPS_THE_KEY_BELOW_A_SPAN(SpanTracesTest::aCountBackwardsHasTheKeysAtTheCuts),

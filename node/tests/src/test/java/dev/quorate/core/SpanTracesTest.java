@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -270,6 +271,26 @@ class SpanTracesTest {
 
         assertThat(world.counted(world.a, new Asked())).isOne();
         assertThat(world.count("query_gets_total")).isOne();
+    }
+
+    /** All four keys have the same ballot and value, and each owner has missed another one. */
+    @Test
+    void ownersWithEqualBallotsOfOtherKeysDiffer() {
+        world = new QueryWorld(BucketType.LINEARIZABLE);
+        world.put(keys(1, 1), "v");
+        world.cluster.pass(MOMENT);
+        VersionedObject accepted = stored(world.a, name(1)).object();
+        BiConsumer<NodeId, String> store = (owner, key) -> {
+            var unused = world.replica(owner)
+                    .records()
+                    .commit(world.hash(key), null, new StoredRecord(QueryWorld.key(key), accepted, null));
+        };
+        List.of(world.a, world.b).forEach(owner -> store.accept(owner, name(2)));
+        List.of(world.a, world.c).forEach(owner -> store.accept(owner, name(3)));
+        List.of(world.b, world.c).forEach(owner -> store.accept(owner, name(4)));
+        world.cluster.pass(MOMENT);
+
+        assertThat(world.counted(world.b, new Asked())).isEqualTo(4);
     }
 
     @Test
