@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"slices"
 )
 
 const defaultPageLimit = 100
@@ -81,14 +82,18 @@ func (p Partition[T]) Page(ctx context.Context, options PartitionOptions, cursor
 	}
 	whole.Limit = limit + 1 // The entry beyond the limit shows whether there is a next page.
 	entries := []PartitionEntry[T]{}
-	for entry, err := range p.bucket.Query(ctx, keys.prefix+options.Prefix, whole) {
+	for page, err := range p.bucket.queryPages(ctx, keys.prefix+options.Prefix, whole, false) {
 		if err != nil {
 			return PartitionPage[T]{}, err
 		}
-		if len(entries) == limit {
-			return PartitionPage[T]{entries, keys.cursor(entries[limit-1].Key, options.Reverse)}, nil
+		// Entries are large, so a slice that grew step by step would double the garbage of a page.
+		entries = slices.Grow(entries, min(len(page.GetEntries()), limit-len(entries)))
+		for entry := range p.bucket.entriesOf(page, options.KeysOnly) {
+			if len(entries) == limit {
+				return PartitionPage[T]{entries, keys.cursor(entries[limit-1].Key, options.Reverse)}, nil
+			}
+			entries = append(entries, PartitionEntry[T]{entry, keys.sortKey(entry.Key)})
 		}
-		entries = append(entries, PartitionEntry[T]{entry, keys.sortKey(entry.Key)})
 	}
 	return PartitionPage[T]{Entries: entries}, nil
 }

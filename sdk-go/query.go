@@ -46,11 +46,21 @@ func (b Bucket[T]) Query(ctx context.Context, prefix string, options QueryOption
 				yield(Versioned[T]{}, err)
 				return
 			}
-			separator := b.client.ring.Load().separator(b.name)
-			for _, entry := range page.GetEntries() {
-				if !yield(newEntry(b.codec, entry, separator, options.KeysOnly), nil) {
+			for entry := range b.entriesOf(page, options.KeysOnly) {
+				if !yield(entry, nil) {
 					return
 				}
+			}
+		}
+	}
+}
+
+func (b Bucket[T]) entriesOf(page *kvpb.QueryResponse, keysOnly bool) iter.Seq[Versioned[T]] {
+	return func(yield func(Versioned[T]) bool) {
+		separator := b.client.ring.Load().separator(b.name)
+		for _, entry := range page.GetEntries() {
+			if !yield(newEntry(b.codec, entry, separator, keysOnly)) {
+				return
 			}
 		}
 	}
