@@ -4,12 +4,10 @@ import static dev.quorate.benchmarks.report.Text.format;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
-import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.compare.EtcdCluster;
 import dev.quorate.benchmarks.compare.EtcdRanges;
 import dev.quorate.benchmarks.compare.EtcdTarget;
-import dev.quorate.benchmarks.compare.OtherStore;
 import dev.quorate.benchmarks.features.TransactionStore.Kind;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.Loads;
@@ -53,8 +51,7 @@ import picocli.CommandLine.Option;
             "  kvctl bench ranges --versus ../quorate-before --cases page,deleted --keys 100000",
             "  kvctl bench ranges --type linearizable --reverse"
         })
-public final class BenchRangesCommand extends OwnNodesCommand {
-    private static final int NODES = 3;
+public final class BenchRangesCommand extends RivalsCommand {
     private static final int MAX_KEYS = 1_000_000;
 
     /** With more, the queue could run out of sort keys. */
@@ -66,15 +63,6 @@ public final class BenchRangesCommand extends OwnNodesCommand {
     private static final byte[] VALUE = LoadOptions.value(100);
 
     private record Side(RangeTrial trial, RangeTable.Row row) {}
-
-    @Option(
-            names = "--versus",
-            paramLabel = "FOLDER",
-            description = "Also start three nodes of the build whose launcher kvnode is in this folder.")
-    private @Nullable Path other;
-
-    @Option(names = "--etcd", paramLabel = "PROGRAM", description = "Also start three nodes of this etcd, on loopback.")
-    private @Nullable String etcdProgram;
 
     @Option(
             names = "--cases",
@@ -121,7 +109,7 @@ public final class BenchRangesCommand extends OwnNodesCommand {
     @Override
     protected ExitCode run() throws Exception {
         checkOptions();
-        RangeTable table = measure(other == null ? null : launcherIn(other));
+        RangeTable table = measure(otherLauncher());
         JsonObject json = document();
         json.addProperty("keys", keys);
         json.addProperty("type", type.name());
@@ -150,12 +138,9 @@ public final class BenchRangesCommand extends OwnNodesCommand {
     private RangeTable measure(@Nullable Path theirLauncher) throws IOException, InterruptedException {
         Duration timeout = options().timeout();
         RangeTrial.Plan plan = new RangeTrial.Plan(keys, reverse, duration, timeout);
-        try (EtcdCluster etcd = etcdProgram == null
-                        ? null
-                        : new EtcdCluster(folder("-etcd"), OtherStore.program(terminal(), etcdProgram));
+        try (EtcdCluster etcd = prepareEtcd();
                 RunningCluster ours = start(folder(""), NODES);
-                RunningCluster theirs =
-                        theirLauncher == null ? null : start(folder("-other"), NODES, shape(), theirLauncher);
+                RunningCluster theirs = startOther(theirLauncher);
                 QuorateRanges ourClient = new QuorateRanges(ours, type, timeout, VALUE);
                 QuorateRanges theirClient = theirs == null ? null : new QuorateRanges(theirs, type, timeout, VALUE);
                 EtcdTarget etcdClient = etcd == null ? null : etcd.startWithClient(timeout, VALUE)) {

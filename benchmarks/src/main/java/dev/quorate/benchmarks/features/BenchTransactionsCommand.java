@@ -4,11 +4,9 @@ import static dev.quorate.benchmarks.report.Text.format;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
-import dev.quorate.benchmarks.cluster.OwnNodesCommand;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.compare.EtcdCluster;
 import dev.quorate.benchmarks.compare.EtcdTarget;
-import dev.quorate.benchmarks.compare.OtherStore;
 import dev.quorate.benchmarks.features.TransactionStore.Kind;
 import dev.quorate.benchmarks.load.LoadOptions;
 import dev.quorate.benchmarks.load.PipelineTarget;
@@ -45,7 +43,7 @@ import picocli.CommandLine.Option;
             "  kvctl bench transactions --versus ../quorate-before --cases busy,lone",
             "  kvctl bench transactions --cases distant --sizes 1,2"
         })
-public final class BenchTransactionsCommand extends OwnNodesCommand {
+public final class BenchTransactionsCommand extends RivalsCommand {
     /** The delays make up nearly all of the latency, so the rounds hardly differ. */
     static final int MAX_DISTANT_ROUNDS = 5;
 
@@ -61,7 +59,6 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
     /** What 1.4.0 and etcd allow. */
     private static final int MAX_SIZE = 128;
 
-    private static final int NODES = 3;
     private static final String BUCKET = "accounts";
     private static final byte[] VALUE = LoadOptions.value(100);
 
@@ -72,15 +69,6 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
         fresh,
         distant
     }
-
-    @Option(
-            names = "--versus",
-            paramLabel = "FOLDER",
-            description = "Also start three nodes of the build whose launcher kvnode is in this folder.")
-    private @Nullable Path other;
-
-    @Option(names = "--etcd", paramLabel = "PROGRAM", description = "Also start three nodes of this etcd, on loopback.")
-    private @Nullable String etcdProgram;
 
     @Option(
             names = "--cases",
@@ -140,7 +128,7 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
     @Override
     protected ExitCode run() throws Exception {
         checkOptions();
-        Path theirs = other == null ? null : launcherIn(other);
+        Path theirs = otherLauncher();
         if (hasNearCase()) {
             measureNear(theirs);
         }
@@ -177,7 +165,7 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
                 cases.contains(Case.distant) || !hasOption("--round-trip"),
                 "--round-trip applies only to distant nodes; add distant to --cases");
         require(
-                hasNearCase() || etcdProgram == null,
+                hasNearCase() || !hasOption("--etcd"),
                 "etcd does not run in the case distant; add busy, lone or fresh to --cases");
     }
 
@@ -186,12 +174,9 @@ public final class BenchTransactionsCommand extends OwnNodesCommand {
     }
 
     private void measureNear(@Nullable Path theirLauncher) throws IOException, InterruptedException {
-        try (EtcdCluster etcd = etcdProgram == null
-                        ? null
-                        : new EtcdCluster(folder("-etcd"), OtherStore.program(terminal(), etcdProgram));
+        try (EtcdCluster etcd = prepareEtcd();
                 RunningCluster ours = start(folder(""), NODES);
-                RunningCluster theirs =
-                        theirLauncher == null ? null : start(folder("-other"), NODES, shape(), theirLauncher);
+                RunningCluster theirs = startOther(theirLauncher);
                 PipelineTarget ourClient = clientOf(ours);
                 PipelineTarget theirClient = theirs == null ? null : clientOf(theirs);
                 EtcdTarget etcdClient =
