@@ -430,12 +430,18 @@ record() {
 
 # Sets flags.
 kvctl_flags() {
-    flags="-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData"
+    flags="-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+    quick_start_flags
+    version_flags
+}
+
+# The class archive of kvctl is recorded with these, so it lacks the classes that they avoid.
+quick_start_flags() {
+    flags="$flags -XX:-UsePerfData"
     # Netty without the flight recorder, its native library and pools of buffers, which take longer to load than they could save here.
     netty=-Dio.grpc.netty.shaded.io.netty
     flags="$flags $netty.jfr.enabled=false $netty.transport.noNative=true $netty.allocator.type=unpooled"
     flags="$flags -Dio.grpc.netty.shaded.io.grpc.netty.useCustomAllocator=false"
-    version_flags
 }
 
 # Newer JVMs need these options to let libraries use native code and memory, and to keep quiet about class archives that do not fit. The JVM's own messages
