@@ -1,36 +1,16 @@
 package dev.quorate.benchmarks.features;
 
-import dev.quorate.benchmarks.cluster.OwnNodesCommand;
-import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.compare.EtcdCluster;
 import dev.quorate.benchmarks.compare.OtherStore;
-import java.io.IOException;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The base of the commands that compare three nodes with those of another build and of etcd. Each method gives null for a rival that no option asks for. */
-abstract class RivalsCommand extends OwnNodesCommand {
-    static final int NODES = 3;
-
-    @Option(
-            names = "--versus",
-            paramLabel = "FOLDER",
-            description = "Also start three nodes of the build whose launcher kvnode is in this folder.")
-    private @Nullable Path other;
-
+/** The base of the commands that also compare with etcd. */
+abstract class RivalsCommand extends OtherBuildCommand {
     @Option(names = "--etcd", paramLabel = "PROGRAM", description = "Also start three nodes of this etcd, on loopback.")
     private @Nullable String etcdProgram;
 
-    /** Call before any node starts, since it refuses a wrong folder. */
-    final @Nullable Path otherLauncher() {
-        return other == null ? null : launcherIn(other);
-    }
-
-    final @Nullable RunningCluster startOther(@Nullable Path launcher) throws IOException, InterruptedException {
-        return launcher == null ? null : start(folder("-other"), NODES, shape(), launcher);
-    }
-
+    /** Null without {@code --etcd}. */
     final @Nullable EtcdCluster prepareEtcd() throws InterruptedException {
         return etcdProgram == null
                 ? null
