@@ -1,6 +1,5 @@
 package dev.quorate.benchmarks;
 
-import dev.quorate.benchmarks.features.BenchIndexesCommand;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.Surroundings;
 import dev.quorate.benchmarks.compare.BenchCassandraCommand;
@@ -12,6 +11,7 @@ import dev.quorate.benchmarks.faults.BenchOverloadCommand;
 import dev.quorate.benchmarks.faults.BenchRestartCommand;
 import dev.quorate.benchmarks.features.BenchChangesCommand;
 import dev.quorate.benchmarks.features.BenchCompressionCommand;
+import dev.quorate.benchmarks.features.BenchIndexesCommand;
 import dev.quorate.benchmarks.features.BenchRangesCommand;
 import dev.quorate.benchmarks.features.BenchTlsCommand;
 import dev.quorate.benchmarks.features.BenchTransactionsCommand;

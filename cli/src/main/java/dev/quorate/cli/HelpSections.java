@@ -23,7 +23,8 @@ final class HelpSections implements IHelpSectionRenderer {
             new Section("Run a cluster on this machine", List.of("dev")),
             new Section(
                     "Read and write keys", List.of("get", "put", "del", "mget", "mput", "incr", "set", "txn", "lock")),
-            new Section("List, follow and load many keys", List.of("query", "index", "scan", "watch", "import", "export")),
+            new Section(
+                    "List, follow and load many keys", List.of("query", "index", "scan", "watch", "import", "export")),
             new Section("Set up buckets and access for applications", List.of("bucket", "user", "cert", "redis")),
             new Section("Build and resize a cluster", List.of("cluster", "autoscale", "link")),
             new Section("Save and restore data", List.of("backup", "snapshot")),

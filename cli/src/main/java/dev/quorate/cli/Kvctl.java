@@ -1,6 +1,5 @@
 package dev.quorate.cli;
 
-import dev.quorate.cli.index.IndexGroup;
 import dev.quorate.cli.autoscale.AutoscaleGroup;
 import dev.quorate.cli.autoscale.AutoscaleRunCommand;
 import dev.quorate.cli.backup.BackupGroup;
@@ -15,6 +14,7 @@ import dev.quorate.cli.connect.NetworkThread;
 import dev.quorate.cli.dev.DevGroup;
 import dev.quorate.cli.dev.LocalMachines;
 import dev.quorate.cli.hints.HintsGroup;
+import dev.quorate.cli.index.IndexGroup;
 import dev.quorate.cli.key.DelCommand;
 import dev.quorate.cli.key.GetCommand;
 import dev.quorate.cli.key.IncrCommand;

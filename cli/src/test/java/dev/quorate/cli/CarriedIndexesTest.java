@@ -1,6 +1,7 @@
 package dev.quorate.cli;
 
-import dev.quorate.proto.admin.v1.CreateBucketRequest;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.proto.admin.v1.CreateIndexRequest;
 import dev.quorate.proto.admin.v1.Index;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each test runs for a restore and for a copy, from one cluster into another. */
 class CarriedIndexesTest {
@@ -38,7 +38,9 @@ class CarriedIndexesTest {
         on(source, "index create by-city -b users --partition city --sort age:number");
         source.store("users", "ann", "{}");
         source.store("users", "bob", "{}");
-        assertThat(on(source, "backup create backup --bucket users --allow-partial-transactions").exitCode()).isZero();
+        assertThat(on(source, "backup create backup --bucket users --allow-partial-transactions")
+                        .exitCode())
+                .isZero();
     }
 
     @AfterEach
@@ -49,7 +51,10 @@ class CarriedIndexesTest {
 
     @Test
     void aBackupHasOnlyTheDefinitionsAndAFormatThatEarlierReleasesRefuse() {
-        assertThat(folder.resolve("backup/backup.json")).content().contains("quorate.backup.v6", "by-city", "/age").doesNotContain("ready");
+        assertThat(folder.resolve("backup/backup.json"))
+                .content()
+                .contains("quorate.backup.v6", "by-city", "/age")
+                .doesNotContain("ready");
     }
 
     @ParameterizedTest
@@ -65,7 +70,8 @@ class CarriedIndexesTest {
         Run carried = carry(way, "");
 
         assertThat(carried.exitCode()).as(carried.err()).isZero();
-        assertThat(carried.err()).contains("created the index by-city in users: partition=city sort=age:number", "skipped 2 keys");
+        assertThat(carried.err())
+                .contains("created the index by-city in users: partition=city sort=age:number", "skipped 2 keys");
         assertThat(target.values("users", "bob")).containsExactly("{}");
         assertThat(indexes()).singleElement().matches(Index::getReady);
     }
@@ -79,7 +85,8 @@ class CarriedIndexesTest {
 
         assertThat(carried.exitCode()).isEqualTo(9);
         assertThat(carried.out()).startsWith("2 keys");
-        assertThat(carried.err()).contains("stands still: it waits until the key 'bob' is changed", "the build goes on");
+        assertThat(carried.err())
+                .contains("stands still: it waits until the key 'bob' is changed", "the build goes on");
     }
 
     @ParameterizedTest
@@ -139,6 +146,14 @@ class CarriedIndexesTest {
     }
 
     private Run on(FakeBuckets cluster, String line) {
-        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "XDG_STATE_HOME", folder.resolve("state").toString()), "", line.split(" "));
+        return Run.of(
+                folder,
+                Map.of(
+                        "KVCTL_ENDPOINTS",
+                        cluster.endpoint(),
+                        "XDG_STATE_HOME",
+                        folder.resolve("state").toString()),
+                "",
+                line.split(" "));
     }
 }

@@ -317,7 +317,8 @@ final class FakeBuckets implements AutoCloseable {
         Bucket bucket = wanted.toBuilder()
                 .setId(wanted.getId() == 0 ? ids.incrementAndGet() : wanted.getId())
                 .setN(wanted.getN() == 0 ? replicas : wanted.getN())
-                .clearIndexes().addAllIndexes(indexes.ofNewBucket(wanted))
+                .clearIndexes()
+                .addAllIndexes(indexes.ofNewBucket(wanted))
                 .setCompressed(!wanted.getDictionary().isEmpty())
                 .setSettings(DEFAULTS.toBuilder().mergeFrom(wanted.getSettings()))
                 .build();

@@ -26,7 +26,8 @@ final class FakeIndexes {
     final Queue<UnaryOperator<Index.Builder>> steps = new ConcurrentLinkedQueue<>();
 
     /** The step after those. */
-    volatile UnaryOperator<Index.Builder> lastStep = index -> index.setReady(true).clearBuildObstacle();
+    volatile UnaryOperator<Index.Builder> lastStep =
+            index -> index.setReady(true).clearBuildObstacle();
 
     /** The answers to the next queries. */
     final Queue<Supplier<QueryIndexResponse>> pages = new ConcurrentLinkedQueue<>();
@@ -41,7 +42,12 @@ final class FakeIndexes {
     }
 
     List<Index> ofNewBucket(Bucket wanted) {
-        return wanted.getIndexesList().stream().map(index -> index.toBuilder().setId(ids.incrementAndGet()).setReady(true).build()).toList();
+        return wanted.getIndexesList().stream()
+                .map(index -> index.toBuilder()
+                        .setId(ids.incrementAndGet())
+                        .setReady(true)
+                        .build())
+                .toList();
     }
 
     void build() {
@@ -49,19 +55,24 @@ final class FakeIndexes {
             Bucket.Builder next = bucket.toBuilder();
             next.getIndexesBuilderList().stream()
                     .filter(index -> !index.getReady())
-                    .forEach(index -> Objects.requireNonNullElse(steps.poll(), lastStep).apply(index));
+                    .forEach(index ->
+                            Objects.requireNonNullElse(steps.poll(), lastStep).apply(index));
             return next.build();
         });
     }
 
     CreateIndexResponse create(CreateIndexRequest request) {
         requests.add(request);
-        return CreateIndexResponse.newBuilder().setIndex(add(request.getBucket(), request.getIndex())).build();
+        return CreateIndexResponse.newBuilder()
+                .setIndex(add(request.getBucket(), request.getIndex()))
+                .build();
     }
 
     RebuildIndexResponse rebuild(RebuildIndexRequest request) {
         requests.add(request);
-        return RebuildIndexResponse.newBuilder().setIndex(add(request.getBucket(), remove(request.getBucket(), request.getName()))).build();
+        return RebuildIndexResponse.newBuilder()
+                .setIndex(add(request.getBucket(), remove(request.getBucket(), request.getName())))
+                .build();
     }
 
     DropIndexResponse drop(DropIndexRequest request) {
@@ -76,14 +87,18 @@ final class FakeIndexes {
     }
 
     private Index add(String bucket, Index definition) {
-        Index index = definition.toBuilder().setId(ids.incrementAndGet()).setReady(false).build();
+        Index index = definition.toBuilder()
+                .setId(ids.incrementAndGet())
+                .setReady(false)
+                .build();
         buckets.put(bucket, buckets.get(bucket).toBuilder().addIndexes(index).build());
         return index;
     }
 
     private Index remove(String name, String index) {
         Bucket bucket = buckets.get(name);
-        int place = bucket.getIndexesList().stream().map(Index::getName).toList().indexOf(index);
+        int place =
+                bucket.getIndexesList().stream().map(Index::getName).toList().indexOf(index);
         buckets.put(name, bucket.toBuilder().removeIndexes(place).build());
         return bucket.getIndexes(place);
     }

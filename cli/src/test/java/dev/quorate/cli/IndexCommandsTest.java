@@ -1,8 +1,8 @@
 package dev.quorate.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
-import dev.quorate.proto.admin.v1.Bucket;
-import dev.quorate.proto.admin.v1.CreateBucketRequest;
 import dev.quorate.proto.admin.v1.CreateIndexRequest;
 import dev.quorate.proto.admin.v1.DropIndexRequest;
 import dev.quorate.proto.admin.v1.FieldType;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class IndexCommandsTest {
     private static final String CREATE = "index create by-city -b users --partition city --sort age:number";
@@ -62,18 +61,24 @@ class IndexCommandsTest {
         assertThat(kvctl("index create i -b users --sort " + typed).out()).contains(" " + shown + " ");
 
         assertThat(node.received(CreateIndexRequest.class).get(0).getIndex().getSortList())
-                .containsExactly(Index.Field.newBuilder().setPath(path).setType(FieldType.valueOf("FIELD_TYPE_" + type)).build());
+                .containsExactly(Index.Field.newBuilder()
+                        .setPath(path)
+                        .setType(FieldType.valueOf("FIELD_TYPE_" + type))
+                        .build());
     }
 
     @Test
     void createWaitsThroughAnObstacleAndNamesTheSkippedKeys() {
         node.indexes.steps.add(index -> index);
-        node.indexes.steps.add(index -> index.setBuiltPercent(40).setBuildObstacle("it waits for [n3]").setSkippedKeys(1200));
+        node.indexes.steps.add(index ->
+                index.setBuiltPercent(40).setBuildObstacle("it waits for [n3]").setSkippedKeys(1200));
 
         Run created = kvctl(CREATE);
 
         assertThat(created.exitCode()).isZero();
-        assertThat(created.err()).contains("stands still: it waits for [n3]", "40 % built, stalled", "100 % built", "skipped 1,200 keys");
+        assertThat(created.err())
+                .contains(
+                        "stands still: it waits for [n3]", "40 % built, stalled", "100 % built", "skipped 1,200 keys");
         assertThat(created.out()).isEqualTo("""
                 BUCKET  NAME     PARTITION  SORT        STATE  BUILT  SKIPPED KEYS
                 users   by-city  city       age:number  ready  100%   1200
@@ -99,10 +104,15 @@ class IndexCommandsTest {
     @Test
     void createReturnsOnlyWhenEachReachableNodeKnowsThatTheIndexIsReady() throws IOException {
         try (FakeBuckets late = new FakeBuckets()) {
-            late.buckets.put("users", node.buckets.get("users").toBuilder().addIndexes(Index.newBuilder().setName("by-city").setId(101)).build());
+            late.buckets.put(
+                    "users",
+                    node.buckets.get("users").toBuilder()
+                            .addIndexes(Index.newBuilder().setName("by-city").setId(101))
+                            .build());
             late.indexes.steps.addAll(Collections.nCopies(4, index -> index));
             node.collection = GetClusterResponse.newBuilder()
-                    .addMembers(Member.newBuilder().setId("n2").setReachable(true).setAdminAddress(late.endpoint()))
+                    .addMembers(
+                            Member.newBuilder().setId("n2").setReachable(true).setAdminAddress(late.endpoint()))
                     .addMembers(Member.newBuilder().setId("n3").setReachable(false))
                     .build();
 
@@ -149,17 +159,35 @@ class IndexCommandsTest {
         assertThat(answering("y", "index rebuild by-city -b users").out()).contains("ready");
         assertThat(answering("y", "index drop by-city -b users").exitCode()).isZero();
 
-        assertThat(node.received(RebuildIndexRequest.class)).extracting(RebuildIndexRequest::getId).containsExactly(101);
-        assertThat(node.received(DropIndexRequest.class)).extracting(DropIndexRequest::getId).containsExactly(102);
+        assertThat(node.received(RebuildIndexRequest.class))
+                .extracting(RebuildIndexRequest::getId)
+                .containsExactly(101);
+        assertThat(node.received(DropIndexRequest.class))
+                .extracting(DropIndexRequest::getId)
+                .containsExactly(102);
     }
 
     @Test
     void aBucketIsCreatedWithItsIndexes() {
-        Run created = Run.of(folder, environment(), "", "bucket", "create", "orders", "--type=linearizable", "-o", "json",
-                "--index", "by-day partition=status partition=day sort=total:number", "--index", "by-id sort=id");
+        Run created = Run.of(
+                folder,
+                environment(),
+                "",
+                "bucket",
+                "create",
+                "orders",
+                "--type=linearizable",
+                "-o",
+                "json",
+                "--index",
+                "by-day partition=status partition=day sort=total:number",
+                "--index",
+                "by-id sort=id");
 
         assertThat(created.out()).contains("\"indexes\":[{\"bucket\":\"orders\",\"name\":\"by-day\"");
-        assertThat(kvctl("index ls").out()).containsPattern("by-day +status,day +total:number +ready").containsPattern("by-id +- +id +ready");
+        assertThat(kvctl("index ls").out())
+                .containsPattern("by-day +status,day +total:number +ready")
+                .containsPattern("by-id +- +id +ready");
     }
 
     @Test
@@ -168,26 +196,46 @@ class IndexCommandsTest {
         page("t2");
         page("", "b");
 
-        Run found = kvctl("index query by-city Oslo -1.5 --start -40 --start-exclusive --end -1e1 --end-inclusive --reverse -b users"
-                + " --after k --after-value {}");
+        Run found = kvctl(
+                "index query by-city Oslo -1.5 --start -40 --start-exclusive --end -1e1 --end-inclusive --reverse -b users"
+                        + " --after k --after-value {}");
 
         assertThat(found).isEqualTo(new Run(0, "a\t{}\nb\t{}\n", ""));
         QueryIndexRequest.Builder expected = QueryIndexRequest.newBuilder()
-                .setBucket("users").setIndex("by-city").addEqual(utf8("Oslo")).addEqual(utf8("-1.5"))
-                .setStart(utf8("-40")).setStartExclusive(true).setEnd(utf8("-1e1")).setEndInclusive(true).setReverse(true).setLimit(1000)
-                .setAfter(QueryIndexRequest.Position.newBuilder().setKey(utf8("k")).setValue(utf8("{}")));
+                .setBucket("users")
+                .setIndex("by-city")
+                .addEqual(utf8("Oslo"))
+                .addEqual(utf8("-1.5"))
+                .setStart(utf8("-40"))
+                .setStartExclusive(true)
+                .setEnd(utf8("-1e1"))
+                .setEndInclusive(true)
+                .setReverse(true)
+                .setLimit(1000)
+                .setAfter(QueryIndexRequest.Position.newBuilder()
+                        .setKey(utf8("k"))
+                        .setValue(utf8("{}")));
         assertThat(node.received(QueryIndexRequest.class))
-                .containsExactly(expected.build(), expected.setPageToken(utf8("t1")).build(), expected.setPageToken(utf8("t2")).build());
+                .containsExactly(
+                        expected.build(),
+                        expected.setPageToken(utf8("t1")).build(),
+                        expected.setPageToken(utf8("t2")).build());
     }
 
     /** The text of this token begins like the option -b. */
     @Test
     void aQueryThatStopsPrintsACommandThatContinuesIt() {
         ByteString token = ByteString.copyFrom(Base64.getUrlDecoder().decode("-bcd"));
-        node.indexes.pages.add(() -> QueryIndexResponse.newBuilder().addEntries(entry("a")).setNextPageToken(token).build());
+        node.indexes.pages.add(() -> QueryIndexResponse.newBuilder()
+                .addEntries(entry("a"))
+                .setNextPageToken(token)
+                .build());
         page("", "b");
 
-        String next = kvctl("index query by-city Oslo --prefix A --limit 1 --keys-only -b users").err().replaceFirst(".*continue with: kvctl ", "").strip();
+        String next = kvctl("index query by-city Oslo --prefix A --limit 1 --keys-only -b users")
+                .err()
+                .replaceFirst(".*continue with: kvctl ", "")
+                .strip();
 
         assertThat(kvctl(next)).isEqualTo(new Run(0, "b\n", ""));
         assertThat(node.received(QueryIndexRequest.class).get(1).getPageToken()).isEqualTo(token);
@@ -195,10 +243,14 @@ class IndexCommandsTest {
 
     @Test
     void aCountAddsUpThePages() {
-        node.indexes.pages.add(() -> QueryIndexResponse.newBuilder().setCount(5).setNextPageToken(utf8("t")).build());
+        node.indexes.pages.add(() -> QueryIndexResponse.newBuilder()
+                .setCount(5)
+                .setNextPageToken(utf8("t"))
+                .build());
         node.indexes.pages.add(() -> QueryIndexResponse.newBuilder().setCount(2).build());
 
-        assertThat(kvctl("index query by-city Oslo --count -b users -o json").out()).isEqualTo("{\"count\":7}\n");
+        assertThat(kvctl("index query by-city Oslo --count -b users -o json").out())
+                .isEqualTo("{\"count\":7}\n");
         assertThat(node.received(QueryIndexRequest.class)).allMatch(QueryIndexRequest::getCountOnly);
     }
 
@@ -245,8 +297,18 @@ class IndexCommandsTest {
     void aLowerLevelIsRefusedBeforeAnyChange() {
         node.level = 11;
 
-        assertThat(List.of(kvctl(CREATE), kvctl("index query i -b users"),
-                        Run.of(folder, environment(), "", "bucket", "create", "b", "--type=linearizable", "--index=i sort=a")))
+        assertThat(List.of(
+                        kvctl(CREATE),
+                        kvctl("index query i -b users"),
+                        Run.of(
+                                folder,
+                                environment(),
+                                "",
+                                "bucket",
+                                "create",
+                                "b",
+                                "--type=linearizable",
+                                "--index=i sort=a")))
                 .allSatisfy(refused -> assertThat(refused.err()).contains("indexes need level 12"));
         assertThat(node.requests).isEmpty();
     }
@@ -259,7 +321,11 @@ class IndexCommandsTest {
     }
 
     private static ScanResponse.Entry entry(String key) {
-        return ScanResponse.Entry.newBuilder().setBucket("users").setKey(utf8(key)).addSiblings(FakeNode.sibling("{}", "v")).build();
+        return ScanResponse.Entry.newBuilder()
+                .setBucket("users")
+                .setKey(utf8(key))
+                .addSiblings(FakeNode.sibling("{}", "v"))
+                .build();
     }
 
     private static ByteString utf8(String text) {

@@ -1,5 +1,8 @@
 package dev.quorate.benchmarks.features;
 
+import static dev.quorate.benchmarks.report.Text.format;
+import static dev.quorate.cli.terminal.CommandFailure.require;
+
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.cluster.RunningCluster;
 import dev.quorate.benchmarks.load.KeyDistribution;
@@ -29,8 +32,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import static dev.quorate.benchmarks.report.Text.format;
-import static dev.quorate.cli.terminal.CommandFailure.require;
 
 /** Compares the calls on a bucket with an index with those on a bucket without one. All take short turns, so that they meet the same machine. */
 @Command(
@@ -64,26 +65,48 @@ public final class BenchIndexesCommand extends OtherBuildCommand {
         expiry
     }
 
-    @Option(names = "--cases", paramLabel = "CASE", split = ",", defaultValue = "puts,queries,queue,build",
+    @Option(
+            names = "--cases",
+            paramLabel = "CASE",
+            split = ",",
+            defaultValue = "puts,queries,queue,build",
             description = "Cases to measure: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private Set<Case> cases;
 
-    @Option(names = "--keys", paramLabel = "NUMBER", description = "Keys of each bucket in the cases puts and queries, a multiple of 100. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--keys",
+            paramLabel = "NUMBER",
+            description =
+                    "Keys of each bucket in the cases puts and queries, a multiple of 100. Default: ${DEFAULT-VALUE}.")
     private long keys = 20_000;
 
-    @Option(names = "--departed", paramLabel = "NUMBER", description = "Keys that have left the partition in the case queue. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--departed",
+            paramLabel = "NUMBER",
+            description = "Keys that have left the partition in the case queue. Default: ${DEFAULT-VALUE}.")
     private long departed = 100_000;
 
-    @Option(names = "--bulk-keys", paramLabel = "NUMBER", description = "Keys in the cases build and expiry. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--bulk-keys",
+            paramLabel = "NUMBER",
+            description = "Keys in the cases build and expiry. Default: ${DEFAULT-VALUE}.")
     private long bulkKeys = 200_000;
 
     @Option(names = "--rounds", paramLabel = "NUMBER", description = "Number of rounds. Default: ${DEFAULT-VALUE}.")
     private int rounds = 15;
 
-    @Option(names = "--duration", paramLabel = "DURATION", defaultValue = "600ms", description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--duration",
+            paramLabel = "DURATION",
+            defaultValue = "600ms",
+            description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
-    @Option(names = "--warm-up", paramLabel = "DURATION", defaultValue = "3m", description = "Longest warm-up of each build. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "DURATION",
+            defaultValue = "3m",
+            description = "Longest warm-up of each build. Default: ${DEFAULT-VALUE}.")
     private Duration warmUp;
 
     /** The sides of a group take their turns directly after each other. */
@@ -91,10 +114,16 @@ public final class BenchIndexesCommand extends OtherBuildCommand {
 
     private final List<CostTable.Row> rows = new ArrayList<>();
 
-    private record Side(String name, RunningCluster cluster, Target target, int inFlight, long keys, List<Measurement> turns) {
+    private record Side(
+            String name, RunningCluster cluster, Target target, int inFlight, long keys, List<Measurement> turns) {
         Measurement take(Duration length) throws InterruptedException {
             // The same seed in each turn would write only the first few keys, whose terms the nodes keep.
-            Load load = Loads.closed(target, inFlight, Mix.onlyPuts(), KeyDistribution.uniform.over(keys), ThreadLocalRandom.current().nextLong());
+            Load load = Loads.closed(
+                    target,
+                    inFlight,
+                    Mix.onlyPuts(),
+                    KeyDistribution.uniform.over(keys),
+                    ThreadLocalRandom.current().nextLong());
             return Loads.measured(load, cluster.processes(), SETTLE, length);
         }
     }
@@ -108,12 +137,17 @@ public final class BenchIndexesCommand extends OtherBuildCommand {
         try (RunningCluster ours = start(folder(""), NODES);
                 IndexLoads loads = new IndexLoads(ours, options().timeout())) {
             try (RunningCluster theirs = startOther(theirLauncher);
-                    IndexLoads theirLoads = theirs == null ? null : new IndexLoads(theirs, options().timeout())) {
+                    IndexLoads theirLoads = theirs == null
+                            ? null
+                            : new IndexLoads(theirs, options().timeout())) {
                 prepare(loads, theirLoads);
                 if (!groups.isEmpty()) {
                     notes.add("Before the rounds, " + warmUp());
                     new Turns(0, rounds, this::say)
-                            .takeInGroups(groups, (side, round) -> side.take(duration), (side, measured) -> side.turns.add(measured));
+                            .takeInGroups(
+                                    groups,
+                                    (side, round) -> side.take(duration),
+                                    (side, measured) -> side.turns.add(measured));
                 }
             }
             IndexUpkeepTrial upkeep = new IndexUpkeepTrial(loads, this::say);
@@ -133,8 +167,12 @@ public final class BenchIndexesCommand extends OtherBuildCommand {
         LoadOptions.checkKeys("--keys", keys);
         LoadOptions.checkKeys("--departed", departed);
         LoadOptions.checkKeys("--bulk-keys", bulkKeys);
-        require(keys % IndexLoads.PARTITION_KEYS == 0, "--keys must be a multiple of " + IndexLoads.PARTITION_KEYS + ", not " + keys);
-        require(cases.contains(Case.puts) || !hasOption("--versus"), "--versus compares only puts; add puts to --cases");
+        require(
+                keys % IndexLoads.PARTITION_KEYS == 0,
+                "--keys must be a multiple of " + IndexLoads.PARTITION_KEYS + ", not " + keys);
+        require(
+                cases.contains(Case.puts) || !hasOption("--versus"),
+                "--versus compares only puts; add puts to --cases");
     }
 
     private void prepare(IndexLoads loads, @Nullable IndexLoads theirLoads) throws InterruptedException {
@@ -146,21 +184,31 @@ public final class BenchIndexesCommand extends OtherBuildCommand {
             Bucket<byte[]> grouped = loads.groupedBucket("grouped");
             fill(loads.putsThatKeepFields(indexed, WriteOptions.DEFAULT), keys);
             fill(loads.putsInPartitions(grouped), keys);
-            pair(queries("20 keys of an index", loads, loads.queriesOfIndex(indexed)), queries("of a partition", loads, loads.queriesOfPartitions(grouped)));
+            pair(
+                    queries("20 keys of an index", loads, loads.queriesOfIndex(indexed)),
+                    queries("of a partition", loads, loads.queriesOfPartitions(grouped)));
         }
         if (cases.contains(Case.queue)) {
             Bucket<byte[]> queue = loads.indexedBucket("queue");
             say("passing " + departed + " keys through a partition");
             loads.passThrough(queue, departed);
-            pair(queries(format("The first 20 keys after %,d have left", departed), loads, loads.queriesAfterDepartures(queue)),
+            pair(
+                    queries(
+                            format("The first 20 keys after %,d have left", departed),
+                            loads,
+                            loads.queriesAfterDepartures(queue)),
                     queries("where none has left", loads, loads.queriesWithoutDepartures(queue)));
         }
     }
 
     private void preparePuts(IndexLoads loads, @Nullable IndexLoads theirLoads) throws InterruptedException {
         Side plain = plainPuts("A put without an index", loads);
-        Side kept = puts("A put that keeps its fields", loads, loads.putsThatKeepFields(loads.indexedBucket("kept"), WriteOptions.DEFAULT));
-        Side changed = puts("A put that changes a field", loads, loads.putsThatChangeAField(loads.indexedBucket("changed")));
+        Side kept = puts(
+                "A put that keeps its fields",
+                loads,
+                loads.putsThatKeepFields(loads.indexedBucket("kept"), WriteOptions.DEFAULT));
+        Side changed =
+                puts("A put that changes a field", loads, loads.putsThatChangeAField(loads.indexedBucket("changed")));
         List<Side> group = new ArrayList<>(List.of(plain, kept, changed));
         if (theirLoads != null) {
             Side theirs = plainPuts("in the other build", theirLoads);
@@ -193,20 +241,31 @@ public final class BenchIndexesCommand extends OtherBuildCommand {
 
     private String warmUp() throws InterruptedException {
         Map<RunningCluster, List<WarmUpTurns.Turn>> byCluster = new LinkedHashMap<>();
-        groups.stream().flatMap(List::stream).forEach(side -> byCluster.computeIfAbsent(side.cluster, absent -> new ArrayList<>()).add(side::take));
+        groups.stream()
+                .flatMap(List::stream)
+                .forEach(side -> byCluster
+                        .computeIfAbsent(side.cluster, absent -> new ArrayList<>())
+                        .add(side::take));
         List<WarmUpTurns.Store> builds = new ArrayList<>();
-        byCluster.forEach((cluster, turns) -> builds.add(new WarmUpTurns.Store(builds.isEmpty() ? "this build" : "the other", cluster.processes(), true, turns)));
+        byCluster.forEach((cluster, turns) -> builds.add(new WarmUpTurns.Store(
+                builds.isEmpty() ? "this build" : "the other", cluster.processes(), true, turns)));
         return new WarmUpTurns(builds, this::say).run(warmUp);
     }
 
-    private ExitCode report(List<String> notes, List<IndexUpkeepTrial.Pass> passes) throws IOException, InterruptedException {
+    private ExitCode report(List<String> notes, List<IndexUpkeepTrial.Pass> passes)
+            throws IOException, InterruptedException {
         CostTable table = new CostTable(rows);
         JsonObject json = document();
         json.add("comparisons", table.json());
         json.add("passes", Json.array(passes, IndexUpkeepTrial.Pass::json));
         json.add("notes", Json.strings(notes));
-        String rest = Stream.concat(notes.stream(), passes.stream().map(IndexUpkeepTrial.Pass::text)).collect(Collectors.joining("\n", "", "\n"));
-        return report(json, rows.isEmpty() ? rest
-                : "Three nodes, values of about 100 B, one index; medians of the rounds, and the geometric means of their ratios.\n\n" + table.text() + "\n" + rest);
+        String rest = Stream.concat(notes.stream(), passes.stream().map(IndexUpkeepTrial.Pass::text))
+                .collect(Collectors.joining("\n", "", "\n"));
+        return report(
+                json,
+                rows.isEmpty()
+                        ? rest
+                        : "Three nodes, values of about 100 B, one index; medians of the rounds, and the geometric means of their ratios.\n\n"
+                                + table.text() + "\n" + rest);
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.benchmarks.features;
 
+import static dev.quorate.benchmarks.report.Text.format;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.load.Failures;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
-import static dev.quorate.benchmarks.report.Text.format;
 
 /** Compares loads by the processor time that the nodes spend on each call. */
 record CostTable(List<Row> rows) {
@@ -24,20 +25,26 @@ record CostTable(List<Row> rows) {
 
     String text() {
         StringBuilder text = new StringBuilder(
-                "|Call|Op/s|Nodes' CPU, us/op|Compared with|Op/s|Nodes' CPU, us/op|Ratio of CPU|Failed|\n" + "|---".repeat(8) + "|\n");
+                "|Call|Op/s|Nodes' CPU, us/op|Compared with|Op/s|Nodes' CPU, us/op|Ratio of CPU|Failed|\n"
+                        + "|---".repeat(8) + "|\n");
         for (Row row : rows) {
             SortedMap<String, Long> failures = Failures.sum(Stream.concat(row.turns.stream(), row.baseTurns.stream())
                     .map(turn -> Failures.ofTurn(turn.failures(), turn.throughput())));
             text.append(format(
                     "|%s|%s|%s|%s|%s|%s|\n",
-                    row.name, cells(row.turns), row.baseName, cells(row.baseTurns),
-                    row.ratio().map(Ratio::text).orElse(""), failures.isEmpty() ? "0" : failures));
+                    row.name,
+                    cells(row.turns),
+                    row.baseName,
+                    cells(row.baseTurns),
+                    row.ratio().map(Ratio::text).orElse(""),
+                    failures.isEmpty() ? "0" : failures));
         }
         return text.toString();
     }
 
     private static String cells(List<Measurement> turns) {
-        List<Measurement> answered = turns.stream().filter(turn -> turn.operations() > 0).toList();
+        List<Measurement> answered =
+                turns.stream().filter(turn -> turn.operations() > 0).toList();
         return format("%.0f|", Spread.median(turns, Measurement::throughput))
                 + (answered.isEmpty() ? "" : format("%.0f", Spread.median(answered, Measurement::serverCpuMicros)));
     }

@@ -5,8 +5,8 @@ import dev.quorate.benchmarks.load.BenchKey;
 import dev.quorate.benchmarks.load.KeyGroups;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.PipelineTarget;
-import dev.quorate.benchmarks.load.Target.Operation;
 import dev.quorate.benchmarks.load.Target;
+import dev.quorate.benchmarks.load.Target.Operation;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.IndexOptions;
 import dev.quorate.sdk.Operand;
@@ -61,7 +61,9 @@ final class IndexLoads implements AutoCloseable {
     }
 
     private Bucket<byte[]> create(String name, String... options) throws InterruptedException {
-        cluster.administer(Stream.concat(Stream.of("bucket", "create", name, "--type", "linearizable"), Stream.of(options)).toArray(String[]::new));
+        cluster.administer(
+                Stream.concat(Stream.of("bucket", "create", name, "--type", "linearizable"), Stream.of(options))
+                        .toArray(String[]::new));
         Loads.awaitAnswer(client);
         return client.in(name).bucket();
     }
@@ -78,7 +80,8 @@ final class IndexLoads implements AutoCloseable {
 
     /** The same values and partitions, for a bucket with a separator. */
     Target putsInPartitions(Bucket<byte[]> bucket) {
-        return calls(key -> bucket.partition(cityOf(key)).putAsync(SortKey.of(key), value(cityOf(key), key), WriteOptions.DEFAULT));
+        return calls(key ->
+                bucket.partition(cityOf(key)).putAsync(SortKey.of(key), value(cityOf(key), key), WriteOptions.DEFAULT));
     }
 
     Target queriesOfIndex(Bucket<byte[]> bucket) {
@@ -93,7 +96,9 @@ final class IndexLoads implements AutoCloseable {
     /** Fills two partitions of the index alike. In the busy one, so many keys with lower sort fields have come and gone. */
     void passThrough(Bucket<byte[]> bucket, long departed) throws InterruptedException {
         long staying = departed + PARTITION_KEYS;
-        Loads.fill(calls(key -> bucket.putAsync(BenchKey.of(key), value(key < staying ? BUSY_CITY : CALM_CITY, key))), staying + PARTITION_KEYS);
+        Loads.fill(
+                calls(key -> bucket.putAsync(BenchKey.of(key), value(key < staying ? BUSY_CITY : CALM_CITY, key))),
+                staying + PARTITION_KEYS);
         Loads.fill(calls(key -> bucket.putAsync(BenchKey.of(key), value(cityOf(key), key))), departed);
     }
 
@@ -122,7 +127,8 @@ final class IndexLoads implements AutoCloseable {
     }
 
     private byte[] value(String city, long age) {
-        return ("{\"city\":\"" + city + "\",\"age\":" + age + ",\"visits\":" + writes.incrementAndGet() + ",\"note\":\"" + NOTE + "\"}")
+        return ("{\"city\":\"" + city + "\",\"age\":" + age + ",\"visits\":" + writes.incrementAndGet() + ",\"note\":\""
+                        + NOTE + "\"}")
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -135,7 +141,8 @@ final class IndexLoads implements AutoCloseable {
                     client.start(operation, key, completion);
                 } else {
                     var unused = call.apply(BenchKey.numberOf(key))
-                            .whenComplete((answer, failure) -> completion.completed(failure == null ? null : reason(failure)));
+                            .whenComplete((answer, failure) ->
+                                    completion.completed(failure == null ? null : reason(failure)));
                 }
             }
 

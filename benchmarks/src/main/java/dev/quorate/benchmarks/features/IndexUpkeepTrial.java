@@ -1,5 +1,7 @@
 package dev.quorate.benchmarks.features;
 
+import static dev.quorate.benchmarks.report.Text.format;
+
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.Target;
@@ -9,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import static dev.quorate.benchmarks.report.Text.format;
 
 /** Measures the background work for indexes on idle nodes: builds, and the collection of expired keys. */
 record IndexUpkeepTrial(IndexLoads loads, Consumer<String> progress) {
@@ -25,7 +26,8 @@ record IndexUpkeepTrial(IndexLoads loads, Consumer<String> progress) {
     /** Some work on keys, with the processor time of all nodes. */
     record Pass(String name, long keys, double seconds, long cpuMicros) {
         String text() {
-            return format("%s: %,d keys in %.1f s, %,.0f a second, with %.0f us of the nodes' CPU for each.",
+            return format(
+                    "%s: %,d keys in %.1f s, %,.0f a second, with %.0f us of the nodes' CPU for each.",
                     name, keys, seconds, keys / seconds, (double) cpuMicros / Math.max(1, keys));
         }
 
@@ -49,7 +51,9 @@ record IndexUpkeepTrial(IndexLoads loads, Consumer<String> progress) {
         loads.cluster().awaitFlush();
         progress.accept("building an index");
         Moment began = now();
-        loads.cluster().administer("index", "create", IndexLoads.INDEX, "--bucket=built", "--partition=city", "--sort=age:number");
+        loads.cluster()
+                .administer(
+                        "index", "create", IndexLoads.INDEX, "--bucket=built", "--partition=city", "--sort=age:number");
         Pass first = since(began, "The first build", keys);
         began = now();
         loads.cluster().administer("index", "rebuild", IndexLoads.INDEX, "--bucket=built", "--yes");
@@ -58,19 +62,26 @@ record IndexUpkeepTrial(IndexLoads loads, Consumer<String> progress) {
 
     /** Keys become eligible at the rate of their puts, so a collection that keeps up takes about as long as the puts. */
     List<Pass> expiry(long keys) throws InterruptedException {
-        Target puts = loads.putsThatKeepFields(loads.indexedBucket("expiring"), WriteOptions.DEFAULT.withExpireAfter(TTL));
+        Target puts =
+                loads.putsThatKeepFields(loads.indexedBucket("expiring"), WriteOptions.DEFAULT.withExpireAfter(TTL));
         progress.accept("writing " + keys + " keys that expire");
         Moment began = now();
         Loads.fill(puts, keys);
         Pass written = since(began, "Puts that expire", keys);
-        progress.accept("waiting until they may be collected, which is " + ELIGIBLE_AFTER.toMinutes() + " minutes after their expiry");
+        progress.accept("waiting until they may be collected, which is " + ELIGIBLE_AFTER.toMinutes()
+                + " minutes after their expiry");
         long before = deleted();
         TimeUnit.NANOSECONDS.sleep(began.nanos + TTL.plus(ELIGIBLE_AFTER).toNanos() - System.nanoTime());
         Moment eligible = now();
         while (deleted() - before < keys && System.nanoTime() - eligible.nanos < MAX_LAG.toNanos()) {
             Thread.sleep(POLL_MILLIS);
         }
-        return List.of(written, since(eligible, "The deletion of their entries, from when the first was due", Math.min(keys, deleted() - before)));
+        return List.of(
+                written,
+                since(
+                        eligible,
+                        "The deletion of their entries, from when the first was due",
+                        Math.min(keys, deleted() - before)));
     }
 
     private long deleted() {

@@ -1,6 +1,5 @@
 package dev.quorate.benchmarks.features;
 
-
 import dev.quorate.benchmarks.features.TransactionStore.Kind;
 import dev.quorate.benchmarks.load.Load;
 import dev.quorate.benchmarks.load.Loads;
@@ -26,7 +25,9 @@ record TransactionTurns(List<TransactionStore> stores, Consumer<String> progress
                         store.kind().text(),
                         store.servers(),
                         store.kind() != Kind.ETCD,
-                        loads.stream().<WarmUpTurns.Turn>map(load -> length -> take(store, load, length)).toList()))
+                        loads.stream()
+                                .<WarmUpTurns.Turn>map(load -> length -> take(store, load, length))
+                                .toList()))
                 .toList();
         return new WarmUpTurns(all, progress).run(limit);
     }

@@ -1,12 +1,13 @@
 package dev.quorate.benchmarks.load;
 
+import static dev.quorate.benchmarks.report.Text.format;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import static dev.quorate.benchmarks.report.Text.format;
 
 /** Loads running stores in turn until all are {@link WarmUp warm} in the same step, so that none has had more time. */
 public record WarmUpTurns(List<Store> stores, Consumer<String> progress) {

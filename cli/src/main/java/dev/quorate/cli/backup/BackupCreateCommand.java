@@ -404,7 +404,8 @@ final class BackupCreateCommand extends KvctlCommand {
             }
         }
         if (now.withheld() != null) {
-            say("warning: the backup has no users, and of the settings of buckets only N, R and W, without indexes: " + now.withheld());
+            say("warning: the backup has no users, and of the settings of buckets only N, R and W, without indexes: "
+                    + now.withheld());
         }
         return begun.toBuilder()
                 .setFormat(Backup.formatFor(buckets.values(), since != null, whole))

@@ -1,6 +1,5 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.cli.index.CarriedIndexes;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.BackupChain.Piece;
 import dev.quorate.cli.bucket.BucketWarnings;
@@ -17,6 +16,7 @@ import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.connect.TimedTopology;
+import dev.quorate.cli.index.CarriedIndexes;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.FileErrors;
@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
                     + " siblings, and values keep their time of expiry. A bucket that exists gets the settings of the backup, and each change is printed."
                     + " Without --bucket it also adds the users that the cluster lacks, with"
                     + " their tokens. After the last key, it creates the indexes that are missing, and waits for their builds."
- + " If the command stops early, the same command continues. Exits with 9 if some keys were not written, or a build stands still.",
+                    + " If the command stops early, the same command continues. Exits with 9 if some keys were not written, or a build stands still.",
             "",
             "Examples:",
             "  kvctl backup restore /backup/friday",

@@ -1,10 +1,10 @@
 package dev.quorate.cli.backup;
 
-import dev.quorate.cli.index.IndexSpec;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.index.IndexSpec;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -31,7 +31,9 @@ record Catalog(
         try (AdminConnection admin = AdminConnection.of(endpoints, timeout)) {
             try {
                 return new Catalog(
-                        BucketChanges.listWithDictionaries(admin).stream().map(Catalog::withoutBuilds).toList(),
+                        BucketChanges.listWithDictionaries(admin).stream()
+                                .map(Catalog::withoutBuilds)
+                                .toList(),
                         users(admin),
                         null,
                         admin.topology().getEpoch(),
@@ -55,7 +57,10 @@ record Catalog(
 
     /** A backup has no entries, so the ids and the progress of indexes would mean nothing in it. */
     private static Bucket withoutBuilds(Bucket bucket) {
-        return bucket.toBuilder().clearIndexes().addAllIndexes(IndexSpec.definitions(bucket)).build();
+        return bucket.toBuilder()
+                .clearIndexes()
+                .addAllIndexes(IndexSpec.definitions(bucket))
+                .build();
     }
 
     private static Bucket outline(Topology.Bucket bucket) {

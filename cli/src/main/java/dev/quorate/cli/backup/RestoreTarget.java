@@ -202,7 +202,7 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
                 .toBuilder()
                 .setName(name)
                 .clearId()
-.clearIndexes()
+                .clearIndexes()
                 .clearSettings();
         if (type() == TypeName.linearizable) {
             wanted.setFirstVersion(versions.ofCopy(admin.topology().getEpoch()));

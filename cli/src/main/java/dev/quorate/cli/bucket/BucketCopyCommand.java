@@ -1,7 +1,5 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.cli.connect.Levels;
-import dev.quorate.cli.index.CarriedIndexes;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.bulk.BulkBucket;
 import dev.quorate.cli.bulk.BulkOptions;
@@ -16,9 +14,11 @@ import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Pace;
 import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.TimedTopology;
+import dev.quorate.cli.index.CarriedIndexes;
 import dev.quorate.cli.key.ScanPosition;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -233,9 +233,13 @@ final class BucketCopyCommand extends KvctlCommand {
     }
 
     /** A linearizable TO takes the place of FROM, unless it only gets keys back. */
-    private void planIndexes(TimedTopology source, List<Endpoint> sourceNodes, TimedTopology target, List<Endpoint> targetNodes) {
+    private void planIndexes(
+            TimedTopology source, List<Endpoint> sourceNodes, TimedTopology target, List<Endpoint> targetNodes) {
         Topology.Bucket original = source.bucket(from);
-        if (indexes.isDisabled() || !Levels.allowIndexes(source.topology()) || original == null || !isSuccessor(original, target.bucket(to))) {
+        if (indexes.isDisabled()
+                || !Levels.allowIndexes(source.topology())
+                || original == null
+                || !isSuccessor(original, target.bucket(to))) {
             return;
         }
         List<Bucket> originals = bucketsForAdmins(sourceNodes, from);

@@ -1,9 +1,9 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.cli.index.IndexSpec;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
+import dev.quorate.cli.index.IndexSpec;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -92,7 +92,8 @@ final class BucketCreateCommand extends KvctlCommand {
     @Option(
             names = "--index",
             paramLabel = "INDEX",
-            description = "An index of a linearizable bucket, with the fields of 'kvctl index create': " + IndexSpec.EXAMPLE + ". Repeat it for more.")
+            description = "An index of a linearizable bucket, with the fields of 'kvctl index create': "
+                    + IndexSpec.EXAMPLE + ". Repeat it for more.")
     private List<String> indexes = List.of();
 
     @Mixin

@@ -1,8 +1,8 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.cli.index.IndexSpec;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.BucketChanges;
+import dev.quorate.cli.index.IndexSpec;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Separator;

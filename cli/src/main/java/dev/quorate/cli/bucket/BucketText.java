@@ -1,8 +1,8 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.cli.index.IndexText;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Duration;
+import dev.quorate.cli.index.IndexText;
 import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.Separator;
 import dev.quorate.cli.terminal.Table;
@@ -32,11 +32,12 @@ final class BucketText {
                         "COMPRESSED",
                         "CHANGES",
                         "SEPARATOR",
-"INDEXES",
+                        "INDEXES",
                         "TYPE")
                 .optional("COMPRESSED")
                 .optional("CHANGES")
-                .optional("SEPARATOR").optional("INDEXES");
+                .optional("SEPARATOR")
+                .optional("INDEXES");
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
             Separator separator = Separator.of(bucket.getSeparator());
@@ -55,7 +56,7 @@ final class BucketText {
                     bucket.getCompressed() ? "yes" : "-",
                     cell(settings.getChanges()),
                     separator == null ? "-" : separator.cell(),
-IndexText.cell(bucket),
+                    IndexText.cell(bucket),
                     TypeName.of(bucket.getType()) + (settings.getLocal() ? ", local" : ""));
         }
         return table;

@@ -1,6 +1,5 @@
 package dev.quorate.cli.connect;
 
-import java.util.function.Predicate;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -14,6 +13,7 @@ import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The calls that list and change the buckets of one cluster. */
 public final class BucketChanges {
@@ -29,7 +29,8 @@ public final class BucketChanges {
     /** @param kind a bucket or an index */
     public static void checkName(String kind, String name) {
         CommandFailure.require(
-                name.matches("[A-Za-z0-9._-]{1,64}"), kind + " name '" + name + "' is not 1 to 64 of A-Z a-z 0-9 . _ -");
+                name.matches("[A-Za-z0-9._-]{1,64}"),
+                kind + " name '" + name + "' is not 1 to 64 of A-Z a-z 0-9 . _ -");
     }
 
     public static List<Bucket> list(AdminConnection admin) {
@@ -114,14 +115,18 @@ public final class BucketChanges {
             throws InterruptedException {
         return awaitNodes(
                 admin,
-                admin.topology().getNodesList().stream().filter(Topology.Node::getReachable).toList(),
+                admin.topology().getNodesList().stream()
+                        .filter(Topology.Node::getReachable)
+                        .toList(),
                 buckets -> buckets.stream()
-                        .anyMatch(known -> known.getId() == bucket.getId() && known.getSettings().equals(bucket.getSettings())),
+                        .anyMatch(known -> known.getId() == bucket.getId()
+                                && known.getSettings().equals(bucket.getSettings())),
                 patience);
     }
 
     /** @return those of the nodes whose buckets do not meet the condition at the end of the time limit, or that do not answer */
-    public static List<String> awaitNodes(AdminConnection admin, List<Topology.Node> nodes, Predicate<List<Bucket>> condition, Duration patience)
+    public static List<String> awaitNodes(
+            AdminConnection admin, List<Topology.Node> nodes, Predicate<List<Bucket>> condition, Duration patience)
             throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         List<String> late = new ArrayList<>();
@@ -133,7 +138,8 @@ public final class BucketChanges {
         return late;
     }
 
-    private static boolean learns(AdminConnection admin, Topology.Node node, Predicate<List<Bucket>> condition, long giveUpAtNanos)
+    private static boolean learns(
+            AdminConnection admin, Topology.Node node, Predicate<List<Bucket>> condition, long giveUpAtNanos)
             throws InterruptedException {
         try {
             while (!condition.test(admin.callAt(node.getAdminAddress(), BucketChanges::listAt))) {

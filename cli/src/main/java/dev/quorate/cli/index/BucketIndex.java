@@ -17,7 +17,9 @@ import java.util.Optional;
 /** An index as a node has described it, and the calls that change it. They name its id, so they never meet another index that has got its name since. */
 record BucketIndex(String bucket, Index index) {
     static List<BucketIndex> allOf(Bucket bucket) {
-        return bucket.getIndexesList().stream().map(index -> new BucketIndex(bucket.getName(), index)).toList();
+        return bucket.getIndexesList().stream()
+                .map(index -> new BucketIndex(bucket.getName(), index))
+                .toList();
     }
 
     static Optional<BucketIndex> find(List<Bucket> buckets, String bucket, String name) {
@@ -38,28 +40,43 @@ record BucketIndex(String bucket, Index index) {
 
     static BucketIndex create(AdminConnection admin, String bucket, Index definition) {
         Levels.requireIndexes(admin.topology());
-        CreateIndexRequest request = CreateIndexRequest.newBuilder().setBucket(bucket).setIndex(definition).build();
-        return new BucketIndex(bucket, change(admin, stubs -> stubs.buckets().createIndex(request)).getIndex());
+        CreateIndexRequest request = CreateIndexRequest.newBuilder()
+                .setBucket(bucket)
+                .setIndex(definition)
+                .build();
+        return new BucketIndex(
+                bucket,
+                change(admin, stubs -> stubs.buckets().createIndex(request)).getIndex());
     }
 
     BucketIndex rebuild(AdminConnection admin) {
-        RebuildIndexRequest request = RebuildIndexRequest.newBuilder().setBucket(bucket).setName(index.getName()).setId(index.getId()).build();
-        return new BucketIndex(bucket, change(admin, stubs -> stubs.buckets().rebuildIndex(request)).getIndex());
+        RebuildIndexRequest request = RebuildIndexRequest.newBuilder()
+                .setBucket(bucket)
+                .setName(index.getName())
+                .setId(index.getId())
+                .build();
+        return new BucketIndex(
+                bucket,
+                change(admin, stubs -> stubs.buckets().rebuildIndex(request)).getIndex());
     }
 
     void drop(AdminConnection admin) {
-        DropIndexRequest request = DropIndexRequest.newBuilder().setBucket(bucket).setName(index.getName()).setId(index.getId()).build();
+        DropIndexRequest request = DropIndexRequest.newBuilder()
+                .setBucket(bucket)
+                .setName(index.getName())
+                .setId(index.getId())
+                .build();
         change(admin, stubs -> stubs.buckets().dropIndex(request));
     }
 
     private static <T> T change(AdminConnection admin, ClusterConnection.Call<T> call) {
-        return admin.change(call, "see 'kvctl index ls'. It needs a majority of the voters: see 'kvctl cluster status'");
+        return admin.change(
+                call, "see 'kvctl index ls'. It needs a majority of the voters: see 'kvctl cluster status'");
     }
 
     /** The index with this id. A node that has not heard of a rebuild still lists the old index as ready. */
     Optional<BucketIndex> in(List<Bucket> buckets) {
-        return find(buckets, bucket, index.getName())
-                .filter(listed -> listed.index.getId() == index.getId());
+        return find(buckets, bucket, index.getName()).filter(listed -> listed.index.getId() == index.getId());
     }
 
     int percent() {

@@ -9,7 +9,8 @@ import picocli.CommandLine.Option;
 
 /** A command that begins a build, and follows it. */
 abstract class BuildCommand extends KvctlCommand {
-    static final String WAITING = "It shows the progress of the build and what holds it up, and returns when all reachable nodes know that the index is ready. After Ctrl-C, the build goes on.";
+    static final String WAITING =
+            "It shows the progress of the build and what holds it up, and returns when all reachable nodes know that the index is ready. After Ctrl-C, the build goes on.";
 
     /** They take a minute. */
     private static final int MAX_RETRIES = 12;
@@ -28,7 +29,8 @@ abstract class BuildCommand extends KvctlCommand {
         }
         IndexText.skippedNote(index).ifPresent(this::say);
         if (!index.index().getReady()) {
-            say("queries fail until the build has ended; see how far it is: " + options().inSameCluster("kvctl index ls"));
+            say("queries fail until the build has ended; see how far it is: "
+                    + options().inSameCluster("kvctl index ls"));
         }
         return ExitCode.OK;
     }

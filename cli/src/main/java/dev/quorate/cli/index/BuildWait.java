@@ -9,7 +9,6 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.ProgressBar;
 import dev.quorate.cli.terminal.SignalAsInterrupt;
-import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.kv.v1.Topology;
 import java.util.List;
@@ -65,7 +64,8 @@ final class BuildWait {
 
     private BucketIndex follow(BucketIndex begun) throws InterruptedException {
         // From here on, a node that lacks the index has heard of its drop.
-        pace.patiently(() -> BucketChanges.awaitNodes(admin, reachable(), buckets -> begun.in(buckets).isPresent(), options.timeout()));
+        pace.patiently(() -> BucketChanges.awaitNodes(
+                admin, reachable(), buckets -> begun.in(buckets).isPresent(), options.timeout()));
         while (true) {
             BucketIndex now = pace.patiently(() -> look(begun));
             if (now.index().getReady()) {
@@ -77,9 +77,12 @@ final class BuildWait {
 
     private BucketIndex look(BucketIndex begun) throws InterruptedException {
         // By its name, since a confirmed loss rebuilds it under another id.
-        BucketIndex now = BucketIndex.find(BucketChanges.list(admin), begun.bucket(), begun.index().getName())
+        BucketIndex now = BucketIndex.find(
+                        BucketChanges.list(admin), begun.bucket(), begun.index().getName())
                 .orElseThrow(() -> new CommandFailure(
-                        ExitCode.NOT_FOUND, "the " + begun + " was dropped during its build", "list the indexes: kvctl index ls"));
+                        ExitCode.NOT_FOUND,
+                        "the " + begun + " was dropped during its build",
+                        "list the indexes: kvctl index ls"));
         String obstacle = now.index().getBuildObstacle();
         // On a line of its own, because a terminal cuts the bar at its edge.
         String standstill = "the build of " + now + " stands still: " + obstacle;
@@ -101,11 +104,15 @@ final class BuildWait {
         List<String> late = BucketChanges.awaitNodes(
                 admin,
                 reachable(),
-                buckets -> ready.in(buckets).filter(known -> known.index().getReady()).isPresent(),
+                buckets -> ready.in(buckets)
+                        .filter(known -> known.index().getReady())
+                        .isPresent(),
                 options.timeout());
         if (!late.isEmpty()) {
             throw new CommandFailure(
-                    ExitCode.UNAVAILABLE, String.join(", ", late) + " did not confirm that the " + ready + " is ready", null);
+                    ExitCode.UNAVAILABLE,
+                    String.join(", ", late) + " did not confirm that the " + ready + " is ready",
+                    null);
         }
     }
 
@@ -113,7 +120,10 @@ final class BuildWait {
     private List<Topology.Node> reachable() {
         return ClusterChanges.withDisks(admin).stream()
                 .filter(Member::getReachable)
-                .map(member -> Topology.Node.newBuilder().setId(member.getId()).setAdminAddress(member.getAdminAddress()).build())
+                .map(member -> Topology.Node.newBuilder()
+                        .setId(member.getId())
+                        .setAdminAddress(member.getAdminAddress())
+                        .build())
                 .toList();
     }
 }

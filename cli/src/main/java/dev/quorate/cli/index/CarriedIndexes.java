@@ -41,7 +41,8 @@ public final class CarriedIndexes {
         }
         if (!Levels.allowIndexes(target)) {
             throw CommandFailure.precondition(
-                    original.getName() + " has indexes, which a cluster of level " + target.getLevel() + " cannot have; nothing was written",
+                    original.getName() + " has indexes, which a cluster of level " + target.getLevel()
+                            + " cannot have; nothing was written",
                     "upgrade all its nodes, and run 'kvctl cluster upgrade'; or add --no-indexes");
         }
         wanted.put(name, IndexSpec.definitions(original));
@@ -56,7 +57,8 @@ public final class CarriedIndexes {
         for (Map.Entry<String, List<Index>> bucket : wanted.entrySet()) {
             List<Bucket> buckets = pace.patiently(() -> BucketChanges.list(admin));
             for (Index index : bucket.getValue()) {
-                BucketIndex present = BucketIndex.find(buckets, bucket.getKey(), index.getName()).orElse(null);
+                BucketIndex present = BucketIndex.find(buckets, bucket.getKey(), index.getName())
+                        .orElse(null);
                 if (present == null) {
                     BucketIndex created = pace.patiently(() -> BucketIndex.create(admin, bucket.getKey(), index));
                     messages.accept("created the " + created + ": " + IndexSpec.fields(index));
@@ -72,13 +74,18 @@ public final class CarriedIndexes {
     }
 
     /** Returns when all reachable nodes know that the indexes are ready, and fails if an obstacle outlasts the retries. */
-    public void awaitReady(AdminConnection admin, GlobalOptions options, Pace pace, Consumer<String> messages) throws InterruptedException {
+    public void awaitReady(AdminConnection admin, GlobalOptions options, Pace pace, Consumer<String> messages)
+            throws InterruptedException {
         for (BucketIndex index : begun) {
             try {
-                IndexText.skippedNote(new BuildWait(admin, options, pace, BuildWait.AtObstacle.FAIL).await(index)).ifPresent(messages);
+                IndexText.skippedNote(new BuildWait(admin, options, pace, BuildWait.AtObstacle.FAIL).await(index))
+                        .ifPresent(messages);
             } catch (CommandFailure failure) {
                 throw new CommandFailure(
-                        ExitCode.PARTIAL, failure.text() + "\nthe writing of keys has ended, so do not repeat it", failure.nextStep(), failure);
+                        ExitCode.PARTIAL,
+                        failure.text() + "\nthe writing of keys has ended, so do not repeat it",
+                        failure.nextStep(),
+                        failure);
             }
         }
     }

@@ -26,10 +26,17 @@ final class IndexCreateCommand extends BuildCommand {
     @Mixin
     private IndexArgument target;
 
-    @Option(names = "--partition", paramLabel = "FIELD[:TYPE]", description = "A field that each query names. Repeat it for up to 4. If the first is an array, each element counts.")
+    @Option(
+            names = "--partition",
+            paramLabel = "FIELD[:TYPE]",
+            description =
+                    "A field that each query names. Repeat it for up to 4. If the first is an array, each element counts.")
     private List<String> partition = List.of();
 
-    @Option(names = "--sort", paramLabel = "FIELD[:TYPE]", description = "A field that orders the keys of a partition. Repeat it for up to 4.")
+    @Option(
+            names = "--sort",
+            paramLabel = "FIELD[:TYPE]",
+            description = "A field that orders the keys of a partition. Repeat it for up to 4.")
     private List<String> sort = List.of();
 
     @Override

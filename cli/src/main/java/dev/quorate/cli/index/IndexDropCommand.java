@@ -11,7 +11,13 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "drop",
         description = "Remove an index. The keys and values stay.",
-        footer = {"", "Nodes free its space in the background.", "", "Example:", "  kvctl index drop by-city --bucket users"})
+        footer = {
+            "",
+            "Nodes free its space in the background.",
+            "",
+            "Example:",
+            "  kvctl index drop by-city --bucket users"
+        })
 final class IndexDropCommand extends KvctlCommand {
     @Mixin
     private IndexArgument target;

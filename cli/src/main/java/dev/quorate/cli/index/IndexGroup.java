@@ -8,7 +8,13 @@ import picocli.CommandLine.Command;
         name = "index",
         description = "Find keys by fields of their JSON values; create, rebuild and drop the indexes for that.",
         mixinStandardHelpOptions = true,
-        subcommands = {IndexCreateCommand.class, IndexLsCommand.class, IndexQueryCommand.class, IndexRebuildCommand.class, IndexDropCommand.class},
+        subcommands = {
+            IndexCreateCommand.class,
+            IndexLsCommand.class,
+            IndexQueryCommand.class,
+            IndexRebuildCommand.class,
+            IndexDropCommand.class
+        },
         footer = {
             "",
             "Example:",

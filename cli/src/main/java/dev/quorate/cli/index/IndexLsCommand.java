@@ -24,7 +24,10 @@ import picocli.CommandLine.Option;
             "  kvctl index ls --bucket users"
         })
 final class IndexLsCommand extends KvctlCommand {
-    @Option(names = {"-b", "--bucket"}, paramLabel = "NAME", description = "Only those of this bucket. Default: all.")
+    @Option(
+            names = {"-b", "--bucket"},
+            paramLabel = "NAME",
+            description = "Only those of this bucket. Default: all.")
     private @Nullable String bucket;
 
     @Override

@@ -21,7 +21,12 @@ public final class IndexSpec {
     public static final String EXAMPLE = "'by-city partition=city sort=age:number'";
 
     private static final Map<String, FieldType> TYPES = Map.of(
-            "text", FieldType.FIELD_TYPE_TEXT, "number", FieldType.FIELD_TYPE_NUMBER, "bytes", FieldType.FIELD_TYPE_BYTES);
+            "text",
+            FieldType.FIELD_TYPE_TEXT,
+            "number",
+            FieldType.FIELD_TYPE_NUMBER,
+            "bytes",
+            FieldType.FIELD_TYPE_BYTES);
     private static final String PARTITION = "partition=";
     private static final String SORT = "sort=";
 
@@ -60,7 +65,8 @@ public final class IndexSpec {
     static Index of(String name, List<String> partition, List<String> sort) {
         BucketChanges.checkName("index", name);
         CommandFailure.require(
-                !partition.isEmpty() || !sort.isEmpty(), "the index " + name + " needs a partition field or a sort field");
+                !partition.isEmpty() || !sort.isEmpty(),
+                "the index " + name + " needs a partition field or a sort field");
         return Index.newBuilder()
                 .setName(name)
                 .addAllPartition(partition.stream().map(IndexSpec::field).toList())
@@ -82,7 +88,10 @@ public final class IndexSpec {
         CommandFailure.require(!name.isEmpty(), "the field '" + word + "' has no name");
         CommandFailure.require(RawText.isUtf8(name), "the field '" + word + "' has bytes that are not UTF-8");
         return Index.Field.newBuilder()
-                .setPath(name.startsWith("/") ? name : "/" + name.replace("~", "~0").replace("/", "~1"))
+                .setPath(
+                        name.startsWith("/")
+                                ? name
+                                : "/" + name.replace("~", "~0").replace("/", "~1"))
                 .setType(type)
                 .build();
     }
@@ -91,7 +100,9 @@ public final class IndexSpec {
     static String word(Index.Field field) {
         String path = field.getPath();
         String name = path.matches("/[^/~]+") ? path.substring(1) : path;
-        return field.getType() == FieldType.FIELD_TYPE_TEXT && !name.contains(":") ? name : name + ":" + typeName(field);
+        return field.getType() == FieldType.FIELD_TYPE_TEXT && !name.contains(":")
+                ? name
+                : name + ":" + typeName(field);
     }
 
     static String typeName(Index.Field field) {

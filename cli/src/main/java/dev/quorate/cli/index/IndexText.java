@@ -17,7 +17,8 @@ public final class IndexText {
     private IndexText() {}
 
     static Table table(List<BucketIndex> indexes) {
-        Table table = new Table("BUCKET", "NAME", "PARTITION", "SORT", "STATE", "BUILT", "SKIPPED KEYS", "OBSTACLE").optional("OBSTACLE");
+        Table table = new Table("BUCKET", "NAME", "PARTITION", "SORT", "STATE", "BUILT", "SKIPPED KEYS", "OBSTACLE")
+                .optional("OBSTACLE");
         for (BucketIndex each : indexes) {
             Index index = each.index();
             table.row(

@@ -1,8 +1,8 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -35,7 +35,10 @@ public final class IndexQueryCommand extends ListingCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The index.")
     private String index;
 
-    @Parameters(index = "1..*", paramLabel = "VALUE", description = "One for each partition field, and then for any leading sort fields.")
+    @Parameters(
+            index = "1..*",
+            paramLabel = "VALUE",
+            description = "One for each partition field, and then for any leading sort fields.")
     private List<String> equal = List.of();
 
     @Option(names = "--start", paramLabel = "VALUE", description = "The lowest value, which is included.")
@@ -44,19 +47,29 @@ public final class IndexQueryCommand extends ListingCommand {
     @Option(names = "--start-exclusive", description = "Leave out the keys whose field equals --start.")
     private boolean startExclusive;
 
-    @Option(names = "--end", paramLabel = "VALUE", description = "The first value above the range, which is not included.")
+    @Option(
+            names = "--end",
+            paramLabel = "VALUE",
+            description = "The first value above the range, which is not included.")
     private @Nullable String end;
 
     @Option(names = "--end-inclusive", description = "Include the keys whose field equals --end.")
     private boolean endInclusive;
 
-    @Option(names = "--prefix", paramLabel = "VALUE", description = "Only keys whose field of text or bytes begins with this.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "VALUE",
+            description = "Only keys whose field of text or bytes begins with this.")
     private @Nullable String prefix;
 
     @Option(names = "--reverse", description = "Begin with the highest sort fields.")
     private boolean reverse;
 
-    @Option(names = "--after", paramLabel = "KEY", description = "Continue behind the place that this key has with --after-value, in the direction of the query. It need not exist.")
+    @Option(
+            names = "--after",
+            paramLabel = "KEY",
+            description =
+                    "Continue behind the place that this key has with --after-value, in the direction of the query. It need not exist.")
     private @Nullable String after;
 
     @Option(names = "--after-value", paramLabel = "JSON", description = "A value with the sort fields, for --after.")
@@ -126,11 +139,13 @@ public final class IndexQueryCommand extends ListingCommand {
 
     private void list(ClusterConnection cluster, QueryIndexRequest query) {
         List<String> arguments = spec().root().commandLine().getParseResult().originalArgs();
-        try (ScanPosition position = new ScanPosition(arguments, resume, terminal().err())) {
+        try (ScanPosition position =
+                new ScanPosition(arguments, resume, terminal().err())) {
             listedKeys.learn(topology());
             list(
                     (token, mostKeys) -> {
-                        QueryIndexResponse page = page(cluster, query.toBuilder().setLimit(mostKeys), token);
+                        QueryIndexResponse page =
+                                page(cluster, query.toBuilder().setLimit(mostKeys), token);
                         return new Page(page.getEntriesList(), page.getNextPageToken());
                     },
                     position);
@@ -149,7 +164,8 @@ public final class IndexQueryCommand extends ListingCommand {
     }
 
     /** A token takes the place of {@code after}. */
-    private static QueryIndexResponse page(ClusterConnection cluster, QueryIndexRequest.Builder query, ByteString token) {
+    private static QueryIndexResponse page(
+            ClusterConnection cluster, QueryIndexRequest.Builder query, ByteString token) {
         QueryIndexRequest request = (token.isEmpty() ? query : query.setPageToken(token)).build();
         return cluster.call(Effect.READS, stubs -> stubs.kv().queryIndex(request));
     }

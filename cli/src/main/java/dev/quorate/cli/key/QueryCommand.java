@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.QueryCount;
-import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.PartitionOption;

@@ -65,7 +65,8 @@ public final class ScanPosition implements AutoCloseable {
             throw CommandFailure.usage(OPTION + " is empty", nextStep);
         }
         try {
-            return ByteString.copyFrom(Base64.getUrlDecoder().decode(text.strip().replace('+', '-')));
+            return ByteString.copyFrom(
+                    Base64.getUrlDecoder().decode(text.strip().replace('+', '-')));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, OPTION + " is not a valid token: " + e.getMessage(), nextStep, e);
         }

@@ -47,7 +47,8 @@ record Declarations(Installation installation, Resources resources, Answers answ
         }
         return bucket.indexes().stream()
                 .filter(index -> !indexes.contains(index.name()))
-                .<Action>map(index -> new InstallationAction.CreateIndex(bucket.name(), index, "create the index " + index.name() + " in " + bucket.name()))
+                .<Action>map(index -> new InstallationAction.CreateIndex(
+                        bucket.name(), index, "create the index " + index.name() + " in " + bucket.name()))
                 .toList();
     }
 

@@ -1,6 +1,5 @@
 package dev.quorate.cli.kubernetes;
 
-import java.util.stream.Stream;
 import com.google.gson.JsonParser;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the values of one release ask for, as the chart's {@code _installation.tpl} writes it.
@@ -64,7 +64,11 @@ record Installation(
     record NewBucket(String name, List<String> options, List<NewIndex> indexes) {
         /** With the indexes, which are then ready at once. */
         List<String> allOptions() {
-            return Stream.concat(options.stream(), indexes.stream().map(index -> "--index=" + index.name + " " + String.join(" ", index.fields))).toList();
+            return Stream.concat(
+                            options.stream(),
+                            indexes.stream()
+                                    .map(index -> "--index=" + index.name + " " + String.join(" ", index.fields)))
+                    .toList();
         }
     }
 
@@ -136,9 +140,7 @@ record Installation(
                 file.text("snapshot"),
                 file.texts("initOptions"),
                 file.texts("settings"),
-                file.each("buckets")
-                        .map(Installation::bucket)
-                        .toList(),
+                file.each("buckets").map(Installation::bucket).toList(),
                 file.each("users").map(Installation::account).toList(),
                 new Volumes(
                         file.bytes("claimSize"),
@@ -151,7 +153,9 @@ record Installation(
         return new NewBucket(
                 entry.text("name"),
                 entry.texts("options"),
-                entry.each("indexes").map(index -> new NewIndex(index.text("name"), index.texts("fields"))).toList());
+                entry.each("indexes")
+                        .map(index -> new NewIndex(index.text("name"), index.texts("fields")))
+                        .toList());
     }
 
     private static Account account(Fields entry) {

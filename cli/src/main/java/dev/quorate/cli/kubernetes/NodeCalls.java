@@ -1,6 +1,5 @@
 package dev.quorate.cli.kubernetes;
 
-import dev.quorate.proto.admin.v1.Index;
 import dev.quorate.cli.cluster.DiskRemovals;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
@@ -18,6 +17,7 @@ import dev.quorate.proto.admin.v1.CheckDiskRemovalResponse;
 import dev.quorate.proto.admin.v1.CreateUserRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.HintBacklog;
+import dev.quorate.proto.admin.v1.Index;
 import dev.quorate.proto.admin.v1.ListBucketsRequest;
 import dev.quorate.proto.admin.v1.ListHintsRequest;
 import dev.quorate.proto.admin.v1.Member;
@@ -121,8 +121,12 @@ final class NodeCalls implements Closeable {
 
     private static Catalog catalog(Stubs stubs) {
         Map<String, List<String>> buckets = new TreeMap<>();
-        stubs.buckets().listBuckets(ListBucketsRequest.getDefaultInstance()).getBucketsList()
-                .forEach(bucket -> buckets.put(bucket.getName(), bucket.getIndexesList().stream().map(Index::getName).toList()));
+        stubs.buckets()
+                .listBuckets(ListBucketsRequest.getDefaultInstance())
+                .getBucketsList()
+                .forEach(bucket -> buckets.put(
+                        bucket.getName(),
+                        bucket.getIndexesList().stream().map(Index::getName).toList()));
         return new Catalog(buckets, stubs.listUsers().getUsersList());
     }
 
@@ -153,7 +157,9 @@ final class NodeCalls implements Closeable {
                     List.of("bucket", "create", create.bucket().name()),
                     create.bucket().allOptions());
         } else if (action instanceof InstallationAction.CreateIndex create) {
-            run(List.of("index", "create", create.index().name(), "--bucket=" + create.bucket(), "--no-wait"), create.index().options());
+            run(
+                    List.of("index", "create", create.index().name(), "--bucket=" + create.bucket(), "--no-wait"),
+                    create.index().options());
         } else if (action instanceof InstallationAction.CreateUser create) {
             change(stubs -> stubs.users()
                     .createUser(CreateUserRequest.newBuilder()

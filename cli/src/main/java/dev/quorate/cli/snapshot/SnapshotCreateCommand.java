@@ -1,6 +1,5 @@
 package dev.quorate.cli.snapshot;
 
-import dev.quorate.cli.terminal.SignalAsInterrupt;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.backup.MetricsFile;
 import dev.quorate.cli.connect.AdminConnection;
@@ -10,6 +9,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Quantities;
+import dev.quorate.cli.terminal.SignalAsInterrupt;
 import dev.quorate.cli.terminal.Table;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.quorate.cli.snapshot;
 
-import dev.quorate.cli.terminal.SignalAsInterrupt;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterChanges;
@@ -9,6 +8,7 @@ import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.SignalAsInterrupt;
 import dev.quorate.proto.admin.v1.ListSnapshotsResponse;
 import dev.quorate.proto.admin.v1.RemoveSnapshotRequest;
 import dev.quorate.proto.admin.v1.SnapshotInStore;

@@ -1,6 +1,5 @@
 package dev.quorate.cli.snapshot;
 
-import dev.quorate.cli.terminal.SignalAsInterrupt;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.RestoreOptions;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -8,6 +7,7 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Quantities;
+import dev.quorate.cli.terminal.SignalAsInterrupt;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.PartInStore;
 import dev.quorate.proto.admin.v1.SnapshotChoice;

@@ -22,7 +22,8 @@ public final class ProgressBar {
         if (animated) {
             int filled = all == 0 ? WIDTH : WIDTH * done / all;
             // Back to the first column, and clear the line.
-            err.print(Terminal.unwrapped("\r\u001b[K[" + "#".repeat(filled) + ".".repeat(WIDTH - filled) + "] " + text));
+            err.print(
+                    Terminal.unwrapped("\r\u001b[K[" + "#".repeat(filled) + ".".repeat(WIDTH - filled) + "] " + text));
             err.flush();
             shown = text;
         } else {

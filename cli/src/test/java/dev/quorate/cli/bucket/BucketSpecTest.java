@@ -1,12 +1,12 @@
 package dev.quorate.cli.bucket;
 
-import dev.quorate.proto.admin.v1.Index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.Index;
 import dev.quorate.proto.kv.v1.BucketType;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,12 +16,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BucketSpecTest {
     @Test
     void aLinearizableBucketTakesIndexes() {
-        Bucket bucket = BucketSpec.parseAll(List.of("users:linearizable,index=by-city partition=city sort=age:number,index=by-id sort=id")).get(0);
+        Bucket bucket = BucketSpec.parseAll(
+                        List.of("users:linearizable,index=by-city partition=city sort=age:number,index=by-id sort=id"))
+                .get(0);
 
         assertThat(bucket.getIndexesList()).extracting(Index::getName).containsExactly("by-city", "by-id");
         assertThat(bucket.getIndexes(0).getSort(0).getPath()).isEqualTo("/age");
-        assertThatThrownBy(() -> BucketSpec.parseAll(List.of("users,index=by-id sort=id"))).hasMessageContaining("the type siblings cannot have indexes");
-        assertThatThrownBy(() -> BucketSpec.parseAll(List.of("users:linearizable,index=by-id srot=id"))).hasMessageContaining("'srot=id', which is neither");
+        assertThatThrownBy(() -> BucketSpec.parseAll(List.of("users,index=by-id sort=id")))
+                .hasMessageContaining("the type siblings cannot have indexes");
+        assertThatThrownBy(() -> BucketSpec.parseAll(List.of("users:linearizable,index=by-id srot=id")))
+                .hasMessageContaining("'srot=id', which is neither");
     }
 
     @Test

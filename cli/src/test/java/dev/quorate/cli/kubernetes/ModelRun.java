@@ -78,7 +78,8 @@ final class ModelRun {
                 snapshot,
                 List.of(),
                 List.of(),
-                List.of(new Installation.NewBucket("carts", List.of(), List.of(new Installation.NewIndex("by-user", List.of("partition=user"))))),
+                List.of(new Installation.NewBucket(
+                        "carts", List.of(), List.of(new Installation.NewIndex("by-user", List.of("partition=user"))))),
                 List.of(new Account(shop, "shop", false)),
                 new Installation.Volumes(2, true, List.of(), deletesClaims));
         controller = new InstallationController(installation, site, () -> world.now);

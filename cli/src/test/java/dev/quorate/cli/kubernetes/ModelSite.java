@@ -1,6 +1,5 @@
 package dev.quorate.cli.kubernetes;
 
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -34,6 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -128,7 +128,8 @@ final class ModelSite implements Site {
             }
         }
         Catalog catalog = new Catalog(
-                world.buckets.keySet().stream().collect(Collectors.toMap(name -> name, name -> List.copyOf(world.indexes))),
+                world.buckets.keySet().stream()
+                        .collect(Collectors.toMap(name -> name, name -> List.copyOf(world.indexes))),
                 Stream.ofNullable(world.user).toList());
         return new Answers(byPod, Map.of(), byPod.isEmpty() ? null : catalog);
     }

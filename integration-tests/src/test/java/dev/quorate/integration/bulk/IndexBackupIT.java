@@ -1,5 +1,7 @@
 package dev.quorate.integration.bulk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
@@ -27,7 +29,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Backups, copies and imports of buckets with indexes, on three nodes. */
 @ExtendWith(NodeLogs.class)
@@ -38,8 +39,9 @@ final class IndexBackupIT {
     private static final int BUSY_KEYS = 32;
     private static final int CITIES = 5;
     private static final String BY_CITY = "--index=by-city partition=city sort=age:number";
-    private static final String TOO_MANY_CITIES =
-            IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(",", "{\"age\":1,\"city\":[", "]}"));
+    private static final String TOO_MANY_CITIES = IntStream.range(0, 300)
+            .mapToObj(Integer::toString)
+            .collect(Collectors.joining(",", "{\"age\":1,\"city\":[", "]}"));
 
     private Path folder;
     private Cluster cluster;
@@ -48,7 +50,8 @@ final class IndexBackupIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
         folder = temporary;
-        cluster = Cluster.start(folder.resolve("cluster"), ClusterPlan.of(3, 187).inThisJvm());
+        cluster =
+                Cluster.start(folder.resolve("cluster"), ClusterPlan.of(3, 187).inThisJvm());
         client = cluster.client();
     }
 
@@ -77,7 +80,9 @@ final class IndexBackupIT {
                 task -> new Thread(task, "moves").start());
         try {
             succeeds("backup create @full --bucket users");
-            assertThat(succeeds("index create by-name -b users --partition name").err()).contains("skipped 600 keys");
+            assertThat(succeeds("index create by-name -b users --partition name")
+                            .err())
+                    .contains("skipped 600 keys");
             succeeds("backup create @increment --bucket users --since @full");
         } finally {
             ended.set(true);
@@ -126,7 +131,10 @@ final class IndexBackupIT {
         succeeds("backup create @raw --bucket raw");
         Files.writeString(folder.resolve("raw.jsonl"), succeeds("export -b raw").out());
 
-        for (String line : List.of("import @raw.jsonl -b strict", "bucket copy raw strict", "backup restore @raw --bucket raw --as strict")) {
+        for (String line : List.of(
+                "import @raw.jsonl -b strict",
+                "bucket copy raw strict",
+                "backup restore @raw --bucket raw --as strict")) {
             // Its versions are above those of the original.
             succeeds("bucket copy raw strict --prefix none");
             succeeds("index create by-city -b strict --partition city");
@@ -135,13 +143,15 @@ final class IndexBackupIT {
 
             assertThat(partial.exitCode()).as(partial.said()).isEqualTo(9);
             assertThat(partial.err()).contains("crowded", "by-city", "256");
-            assertThat(succeeds("index query by-city c0 -b strict --keys-only").out()).isEqualTo("fine\n");
+            assertThat(succeeds("index query by-city c0 -b strict --keys-only").out())
+                    .isEqualTo("fine\n");
             succeeds("bucket drop strict --yes");
         }
     }
 
     private static void write(Bucket<String> users, int keys, int round) {
-        Starvation.outlastEach(keys, key -> users.putAsync(("u" + key).getBytes(StandardCharsets.UTF_8), user(key, round)));
+        Starvation.outlastEach(
+                keys, key -> users.putAsync(("u" + key).getBytes(StandardCharsets.UTF_8), user(key, round)));
     }
 
     private static String user(int key, int round) {
@@ -153,15 +163,27 @@ final class IndexBackupIT {
         List<String> nodes = List.of(cluster.seeds().split(","));
         List<String> found = new ArrayList<>();
         for (int city = 0; city < CITIES; city++) {
-            List<String> lines = succeeds("index query by-city c" + city + " -b " + bucket + " -e " + nodes.get(city % nodes.size())).out().lines().toList();
+            List<String> lines = succeeds(
+                            "index query by-city c" + city + " -b " + bucket + " -e " + nodes.get(city % nodes.size()))
+                    .out()
+                    .lines()
+                    .toList();
             String field = "\"c" + city + "\"";
             assertThat(lines).allMatch(line -> line.contains(field));
-            assertThat(lines.stream().map(line -> Integer.parseInt(line.replaceAll(".*:|}", "")))).isSorted();
+            assertThat(lines.stream().map(line -> Integer.parseInt(line.replaceAll(".*:|}", ""))))
+                    .isSorted();
             found.addAll(lines);
         }
-        assertThat(found).hasSize(KEYS).containsExactlyInAnyOrderElementsOf(succeeds("scan -b " + bucket).out().lines().toList());
-        assertThat(succeeds("index query by-city c1 --end -0.5 --count -b " + bucket).out().strip())
-                .isEqualTo(Long.toString(found.stream().filter(line -> line.contains("\"c1\",\"age\":-")).count()));
+        assertThat(found)
+                .hasSize(KEYS)
+                .containsExactlyInAnyOrderElementsOf(
+                        succeeds("scan -b " + bucket).out().lines().toList());
+        assertThat(succeeds("index query by-city c1 --end -0.5 --count -b " + bucket)
+                        .out()
+                        .strip())
+                .isEqualTo(Long.toString(found.stream()
+                        .filter(line -> line.contains("\"c1\",\"age\":-"))
+                        .count()));
     }
 
     private Ended succeeds(String line, String... more) {
@@ -173,7 +195,8 @@ final class IndexBackupIT {
     /** A word with a leading @ is a file. */
     private Ended kvctl(String line, String... more) {
         return cluster.kvctl(Stream.concat(Stream.of(line.split(" ")), Stream.of(more))
-                .map(word -> word.startsWith("@") ? folder.resolve(word.substring(1)).toString() : word)
+                .map(word ->
+                        word.startsWith("@") ? folder.resolve(word.substring(1)).toString() : word)
                 .toArray(String[]::new));
     }
 }

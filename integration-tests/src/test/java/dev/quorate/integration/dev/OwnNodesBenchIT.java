@@ -62,7 +62,11 @@ final class OwnNodesBenchIT {
     /** A query that gives fewer than 20 keys counts as a failure. The other build is this one again. */
     @Test
     void indexesAreMeasuredBesideABucketWithoutOne() throws Exception {
-        String report = launch("kvctl", "bench indexes --keys=200 --departed=200 --bulk-keys=300 --rounds=1 --warm-up=1s --timeout=30s --versus=" + REPOSITORY, Map.of());
+        String report = launch(
+                "kvctl",
+                "bench indexes --keys=200 --departed=200 --bulk-keys=300 --rounds=1 --warm-up=1s --timeout=30s --versus="
+                        + REPOSITORY,
+                Map.of());
 
         assertThat(report).contains("|in the other build|", "The second build: 300 keys in");
         judgeRows(report, "|A put ", 3);

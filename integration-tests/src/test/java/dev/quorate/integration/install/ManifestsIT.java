@@ -103,7 +103,10 @@ final class ManifestsIT {
 
     @Test
     void theControllerGetsTheIndexesOfABucket() throws Exception {
-        assertThat(succeeds(TEMPLATE + " --set 'buckets.u.type=linearizable,buckets.u.indexes.i.partition={b,a},buckets.u.indexes.i.sort={c:number}'"))
+        assertThat(
+                        succeeds(
+                                TEMPLATE
+                                        + " --set 'buckets.u.type=linearizable,buckets.u.indexes.i.partition={b,a},buckets.u.indexes.i.sort={c:number}'"))
                 .contains("""
                         [{"indexes":[{"fields":["partition=b","partition=a","sort=c:number"],"name":"i"}],"name":"u","options":["--type=linearizable"]}]""");
     }
