@@ -7,6 +7,7 @@ import math
 import sys
 import time
 from collections.abc import Callable, Iterator
+from decimal import Decimal
 from typing import Any
 
 import quorate
@@ -174,6 +175,30 @@ async def on_partition(partition: Any, step: dict[str, Any]) -> dict[str, Any]:
     return {}
 
 
+def operand_of(given: Any) -> Any:
+    types: dict[str, Callable[[str], Any]] = {"bytes": bytes.fromhex, "integer": int, "decimal": Decimal, "float": float}
+    return types[given[0]](given[1]) if isinstance(given, list) else given
+
+
+async def on_index(index: Any, step: dict[str, Any]) -> dict[str, Any]:
+    equal, given, options = list(map(operand_of, step.get("equal", []))), step.get("range", {}), options_of(step)
+    if "afterFirst" in step:
+        options["after"] = (await call(index.page, *equal, limit=1, **options)).entries[0]
+    options |= {name: operand_of(given.get(name)) for name in ("start", "end", "prefix")}
+    options |= {"start_exclusive": "startExclusive" in given, "end_inclusive": "endInclusive" in given}
+    if step["op"] == "count":
+        return {"count": await call(index.count, *equal, **options)}
+    options |= {"reverse": "reverse" in step, "keys_only": "keysOnly" in step, "page_size": step.get("pageSize")}
+    options |= {name: source[name] for source, name in ((given, "after"), (step, "limit"), (step, "cursor")) if name in source}
+    if step["op"] == "query":
+        entries = index.query(*equal, **options)
+        return {loop: [each.key for each in entries] if BLOCKING else [each.key async for each in entries] for loop in ("keys", "again")}
+    page = await call(index.page, *equal, **options)
+    shown = {"keys": [entry.key for entry in page.entries], "json": page.to_dict(), "more": page.cursor is not None}
+    shown |= {"version": str(page.entries[0].version)} if page.entries and "keysOnly" not in step else {}
+    return shown | ({"cursor": page.cursor} if page.cursor else {})
+
+
 def place_of(step: dict[str, Any], action: dict[str, Any]) -> tuple[Any, Any]:
     bucket = clients[step["client"]].bucket(action.get("bucket", step["bucket"]), CODECS[step["codec"]])
     return (bucket.partition(action["partition"]), action["sortKey"]) if "partition" in action else (bucket, action["key"])
@@ -250,6 +275,8 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
     bucket = client.bucket(step["bucket"], CODECS[step["codec"]])
     if "partition" in step and step["op"] != "close":
         return await on_partition(bucket.partition(step["partition"]), step)
+    if "index" in step and step["op"] in ("query", "page", "count"):
+        return await on_index(bucket.index(step["index"]), step)
     match step["op"]:
         case "close":
             await call(client.close)

@@ -9,6 +9,7 @@ import {
   type Codec,
   counter,
   DELETE,
+  type Index,
   integer,
   json,
   type Key,
@@ -16,6 +17,7 @@ import {
   type Lease,
   map,
   type Merged,
+  type Operand,
   type Options,
   type Partition,
   QuorateError,
@@ -83,6 +85,17 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   sortKey: SortKey;
   range?: object;
   keep: number;
+  index?: string;
+  equal?: GivenOperand[];
+  afterFirst?: boolean;
+}
+
+type GivenOperand = string | number | boolean | [type: string, text: string];
+
+interface GivenRange {
+  start?: GivenOperand;
+  end?: GivenOperand;
+  after?: [key: string, value: string];
 }
 
 const toHex = (data: Uint8Array) => Buffer.from(data).toString('hex');
@@ -242,6 +255,42 @@ async function onPartition(partition: Partition<unknown>, step: Step): Promise<o
   }
 }
 
+function operandOf(given: GivenOperand): Operand {
+  if (!Array.isArray(given)) return given;
+  const [type, digits] = given;
+  if (type === 'bytes') return Buffer.from(digits, 'hex');
+  if (type === 'integer') return BigInt(digits);
+  return type === 'float' ? Number(digits) : digits;
+}
+
+async function onIndex(index: Index<unknown>, step: Step): Promise<object> {
+  const { reverse, limit, keysOnly, pageSize, cursor, timeout } = step;
+  const equal = (step.equal ?? []).map(operandOf);
+  const { after: pair, ...given }: GivenRange = step.range ?? {};
+  const [start, end] = [given.start, given.end].map((bound) => (bound === undefined ? bound : operandOf(bound)));
+  const range = { ...given, start, end, timeout };
+  if (step.op === 'count') return { count: await index.count(equal, range) };
+  const after = step.afterFirst
+    ? (await index.page(equal, { limit: 1, timeout })).entries[0]
+    : pair && { key: pair[0], value: pair[1] };
+  const shape = { ...range, after, reverse, limit, keysOnly, pageSize };
+  if (step.op === 'query') {
+    const entries = index.query(equal, shape);
+    const result = { keys: [] as string[], again: [] as string[] };
+    for (const seen of Object.values(result)) for await (const { key } of entries) seen.push(key);
+    return result;
+  }
+  const page = await index.page(equal, { ...shape, cursor });
+  const version = page.entries[0]?.version?.toString();
+  return {
+    keys: page.entries.map(({ key }) => key),
+    json: page,
+    more: Boolean(page.cursor),
+    cursor: page.cursor,
+    version,
+  };
+}
+
 function placeOf(step: Step, { bucket = step.bucket, key, partition, sortKey }: Step) {
   const keys = bucketOf({ ...step, bucket });
   return partition === undefined ? ([keys, key] as const) : ([keys.partition(partition), sortKey] as const);
@@ -301,6 +350,8 @@ async function perform(step: Step): Promise<object | void> {
   if (step.op === 'connect') return connect(step);
   if (step.partition !== undefined && step.op !== 'close')
     return onPartition(bucketOf(step).partition(step.partition), step);
+  if (step.index !== undefined && ['query', 'page', 'count'].includes(step.op))
+    return onIndex(bucketOf(step).index(step.index), step);
   const { client, heard, leases } = clients.get(step.client)!;
   const options = optionsOf(step);
   switch (step.op) {

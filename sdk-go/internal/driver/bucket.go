@@ -21,6 +21,9 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 	if s.Partition != nil {
 		return onPartition(ctx, s, bucket.Partition(*s.Partition), change)
 	}
+	if s.Index != nil && (s.Op == "query" || s.Op == "page" || s.Op == "count") {
+		return onIndex(ctx, s, bucket.Index(*s.Index))
+	}
 	switch s.Op {
 	case "get":
 		value, found, err := bucket.Get(ctx, s.parseKey(s.Key))

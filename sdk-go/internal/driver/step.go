@@ -58,7 +58,13 @@ type step struct {
 	Range     struct {
 		Prefix            string
 		Start, End, After json.RawMessage
+
+		StartExclusive, EndInclusive bool
 	}
+
+	Index      *string
+	Equal      []json.RawMessage
+	AfterFirst bool
 
 	Actions              []step
 	IfPresent            bool

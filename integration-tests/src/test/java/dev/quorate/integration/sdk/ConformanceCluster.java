@@ -47,6 +47,7 @@ import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The nodes against which the conformance suite runs. All drivers take each step at the same time, so that a node is killed once for all. */
 final class ConformanceCluster implements AutoCloseable {
@@ -114,9 +115,14 @@ final class ConformanceCluster implements AutoCloseable {
         }
         administer(cluster, "bucket create percents --type latest --separator %");
         administer(cluster, "bucket create accents --type latest --separator 0xc3");
+        administer(
+                cluster,
+                "bucket create people --type linearizable",
+                "--index=by-city partition=city sort=age:number sort=name",
+                "--index=by-tag partition=tags partition=active sort=digest:bytes");
         placeholders.put(
                 "%BUCKETS",
-                "accents,carts,default,drafts,events,ledger,merged,messages,names,percents,profiles,scores,tags,views");
+                "accents,carts,default,drafts,events,ledger,merged,messages,names,people,percents,profiles,scores,tags,views");
     }
 
     private void startNodes() throws IOException {
@@ -165,8 +171,10 @@ final class ConformanceCluster implements AutoCloseable {
     }
 
     /** Runs kvctl at a cluster without TLS. */
-    static void administer(Cluster cluster, String command) {
-        String[] words = (command + " --timeout 30s -e " + cluster.seeds()).split(" ", -1);
+    static void administer(Cluster cluster, String command, String... withSpaces) {
+        String[] words = Stream.of((command + " --timeout 30s -e " + cluster.seeds()).split(" ", -1), withSpaces)
+                .flatMap(Stream::of)
+                .toArray(String[]::new);
         Programs.Ended ended = InProcessKvctl.run(cluster.node(1).folder(), Map.of(), words);
         assertThat(ended.exitCode()).as("%s", ended).isZero();
     }

@@ -233,6 +233,9 @@ final class JavaDriver implements SdkDriver {
         if (step.fields.has("partition") && !List.of("connect", "close").contains(step.text("op"))) {
             return JavaPartitionSteps.perform(step, client(client));
         }
+        if (step.fields.has("index") && List.of("query", "page", "count").contains(step.text("op"))) {
+            return new JavaIndexSteps(step, client(client)).perform();
+        }
         return switch (step.text("op")) {
             case "connect" -> connect(step);
             case "race" -> race(step);

@@ -149,6 +149,10 @@ final class JavaPartitionSteps<T> {
     }
 
     private <A> A either(Supplier<A> blocking, Supplier<CompletableFuture<A>> withFuture) {
+        return either(step, blocking, withFuture);
+    }
+
+    static <A> A either(Step step, Supplier<A> blocking, Supplier<CompletableFuture<A>> withFuture) {
         try {
             return step.fields().has("async") ? withFuture.get().join() : blocking.get();
         } catch (CompletionException failed) {

@@ -19,6 +19,7 @@ import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.Report;
@@ -223,6 +224,9 @@ final class Relay implements AutoCloseable {
         if (operation.hasQuery()) {
             return faultOfQuery(port, operation.getQuery());
         }
+        if (operation.hasQueryIndex()) {
+            return faultOfIndexQuery(port, operation.getQueryIndex());
+        }
         Target key = targetOf(operation);
         Object request =
                 operation.hasGet() ? operation.getGet() : optionsOf(operation).getRequestId();
@@ -241,6 +245,15 @@ final class Relay implements AutoCloseable {
                 .setKey(request.getPrefix())
                 .setOptions(request.getOptions());
         return plannedFor(port, Operation.newBuilder().setGet(read).build());
+    }
+
+    synchronized Fault faultOfIndexQuery(RelayPort port, QueryIndexRequest request) {
+        return faultOfQuery(
+                port,
+                QueryRequest.newBuilder()
+                        .setBucket(request.getBucket())
+                        .setPrefix(request.getIndexBytes())
+                        .build());
     }
 
     /** For a transaction or an atomic read that has come as a unary call. */

@@ -14,6 +14,8 @@ import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
@@ -238,6 +240,13 @@ final class RelayPort implements AutoCloseable {
                 client.onCompleted();
             } catch (StatusRuntimeException failed) {
                 client.onError(failed);
+            }
+        }
+
+        @Override
+        public void queryIndex(QueryIndexRequest request, StreamObserver<QueryIndexResponse> client) {
+            if (passes(relay.faultOfIndexQuery(RelayPort.this, request), client)) {
+                KvServiceGrpc.newStub(node).queryIndex(request, client);
             }
         }
 

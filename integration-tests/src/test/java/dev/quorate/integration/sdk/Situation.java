@@ -150,9 +150,9 @@ record Situation(String name, List<Line> lines) {
         return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
     }
 
-    /** The SDKs of both releases repeat writes differently. Groups and transactions are the same in both, and need further buckets. */
+    /** The SDKs of both releases repeat writes differently. Groups and transactions are the same in both, and need further buckets. Indexes are new. */
     boolean meetsThePreviousRelease() {
-        return (isQuickAndDirect() && !name.startsWith("Groups:") && !name.startsWith("Transactions:"))
+        return (isQuickAndDirect() && Stream.of("Groups:", "Transactions:", "Indexes:").noneMatch(name::startsWith))
                 || name.equals(REPEATED_WRITES);
     }
 
