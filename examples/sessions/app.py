@@ -1,4 +1,4 @@
-"""A shop with login, a cart and a checkout. Any worker process can serve any request, since all state is in Quorate."""
+"""A shop with login, a cart, a checkout and lists of orders. Any worker process can serve any request, since all state is in Quorate."""
 
 import os
 import re
@@ -13,6 +13,7 @@ from orders import Orders
 from sessions import Sessions
 
 COOKIE = "session"
+STAFF = "staff"
 
 
 def connect() -> quorate.Client:
@@ -31,7 +32,7 @@ orders = Orders(client)
 @app.get("/")
 def show_cart() -> str:
     session, user = require_login()
-    return render_template("page.html", user=user, cart=sessions.cart(session), order=secrets.token_hex(16))
+    return render_template("page.html", user=user, cart=sessions.cart(session), order=secrets.token_hex(16), staff=user == STAFF)
 
 
 @app.post("/login")
@@ -66,6 +67,28 @@ def checkout() -> Response:
     return redirect("/", 303)
 
 
+@app.get("/orders")
+def show_own_orders() -> str:
+    _, user = require_login()
+    return render_template("orders.html", heading=f"Orders of {user}", page=orders.of_customer(user, request.args.get("cursor")))
+
+
+@app.get("/warehouse/<any(open, shipped):status>")
+def show_all_orders(status: str) -> str:
+    require_staff()
+    page = orders.with_status(status, request.args.get("cursor"))
+    return render_template("orders.html", heading=f"All {status} orders", page=page, ships=True)
+
+
+@app.post("/ship")
+def ship() -> Response:
+    require_staff()
+    if not (key := field("order")).startswith("order/"):
+        abort(400, "That is no order.")
+    orders.ship(key)
+    return redirect("/warehouse/open", 303)
+
+
 @app.post("/logout")
 def logout() -> Response:
     if session := session_of_request():
@@ -85,6 +108,8 @@ def store_failed(error: quorate.QuorateError) -> tuple[str, int]:
     app.logger.error("%s %s: %s", request.method, request.path, error)
     if error.reason in ("VALUE_TOO_LARGE", "TOO_MANY_SIBLINGS"):  # the second stands for a full set
         problem, status = "That is too much to store. Nothing was changed.", 413
+    elif error.reason == "REQUEST_INVALID":  # such as the cursor of another list
+        problem, status = "That request is not valid.", 400
     elif error.retryable or error.outcome_unknown:
         problem, status = "The store is unavailable, and your request may not have taken effect. Try again.", 503
     else:
@@ -102,6 +127,12 @@ def require_login() -> tuple[str, str]:
     if session is None or (user := sessions.user(session)) is None:
         abort(401)
     return session, user
+
+
+def require_staff() -> None:
+    _, user = require_login()
+    if user != STAFF:
+        abort(403)
 
 
 def field(name: str) -> str:

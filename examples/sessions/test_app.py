@@ -103,6 +103,12 @@ class ShopTest(unittest.TestCase):
         with self.assertLogs(app.app.logger):
             self.assertEqual(self.post("/add", item="book"), 413)
 
+    def test_only_staff_see_and_ship_the_orders_of_others(self) -> None:
+        self.assertEqual(self.browser.get("/warehouse/open").status_code, 403)
+        self.assertEqual(self.post("/ship", order="order/bob/1"), 403)
+        self.post("/login", user=app.STAFF)
+        self.assertEqual(self.post("/ship", order="sold/book"), 400)
+
     def test_a_cookie_cannot_name_other_keys_of_the_bucket(self) -> None:
         self.logins.put("other", "bob")
         self.assertEqual(self.status_with_cookie("other"), 401)

@@ -17,6 +17,8 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,7 +105,7 @@ final class SessionsExampleIT {
             // A worker connects at its first request.
             cluster.createBucket("sessions", "--type", "latest");
             cluster.createBucket("carts", "--type", "set");
-            cluster.createBucket("orders", "--type", "linearizable");
+            cluster.createBucket("orders", "--type", "linearizable", "--index=by-customer partition=customer sort=placed:number", "--index=by-status partition=status sort=placed:number");
             try {
                 List<Shopper> sessions = shopThroughACrash(cluster, shop);
 
@@ -113,6 +115,7 @@ final class SessionsExampleIT {
                     session.assertLoggedOut();
                 }
                 assertACheckoutBuysOnce(cluster, shop);
+                assertEachListHasItsOrders(shop);
                 assertThat(shop.log().lines().filter(line -> line.contains("Booting worker")))
                         .as("no worker has ended and been replaced")
                         .hasSize(SessionsShop.WORKERS);
@@ -128,9 +131,7 @@ final class SessionsExampleIT {
     }
 
     private static void assertACheckoutBuysOnce(Cluster cluster, SessionsShop shop) {
-        Shopper buyer = new Shopper(
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), shop.awaitAddress(), "buyer");
-        buyer.logIn();
+        Shopper buyer = loggedIn(shop, "buyer");
         buyer.changeCart();
         buyer.changeCart();
         assertThat(buyer.checkOutTwice()).containsOnly("item0", "item1");
@@ -138,7 +139,42 @@ final class SessionsExampleIT {
                         .succeeds(cluster.seeds(), "scan", "--bucket", "orders")
                         .out()
                         .lines())
-                .containsExactlyInAnyOrder("order/buyer/1\t[\"item0\",\"item1\"]", "sold/item0\t1", "sold/item1\t1");
+                .map(line -> line.replaceFirst("\"placed\":\\d+,", ""))
+                .containsExactlyInAnyOrder(
+                        "order/buyer/1\t{\"customer\":\"buyer\",\"status\":\"open\",\"items\":[\"item0\",\"item1\"]}",
+                        "sold/item0\t1",
+                        "sold/item1\t1");
+    }
+
+    /** The buyer has one open order. The regular's do not fit on one page. */
+    private static void assertEachListHasItsOrders(SessionsShop shop) {
+        Shopper regular = loggedIn(shop, "regular");
+        List<String> open = new ArrayList<>(List.of("buyer: item0, item1 (open)"));
+        for (int number = 0; number < 22; number++) {
+            regular.order("n" + number, "book" + number);
+            open.add("regular: book" + number + " (open)");
+        }
+        Shopper staff = loggedIn(shop, "staff");
+        assertThat(staff.ordersAt("/warehouse/open")).isEqualTo(open);
+
+        staff.ship("order/regular/n3");
+        staff.ship("order/nobody/1");
+
+        List<String> own = new ArrayList<>(open.subList(1, open.size()));
+        own.set(3, "regular: book3 (shipped)");
+        Collections.reverse(own);
+        open.remove("regular: book3 (open)");
+        assertThat(staff.ordersAt("/warehouse/open")).isEqualTo(open);
+        assertThat(staff.ordersAt("/warehouse/shipped")).containsExactly("regular: book3 (shipped)");
+        assertThat(regular.ordersAt("/orders")).isEqualTo(own);
+        assertThat(staff.ordersAt("/orders")).isEmpty();
+    }
+
+    private static Shopper loggedIn(SessionsShop shop, String name) {
+        Shopper shopper = new Shopper(
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), shop.awaitAddress(), name);
+        shopper.logIn();
+        return shopper;
     }
 
     private static List<Shopper> shopThroughACrash(Cluster cluster, SessionsShop shop) throws Exception {

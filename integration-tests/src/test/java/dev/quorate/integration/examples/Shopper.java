@@ -12,11 +12,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.HashSet;
 import java.util.List;
+import java.util.ArrayList;
+import java.util.regex.Matcher;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /** One session in the {@link SessionsShop}, which checks every page that it gets. Used by one thread at a time. */
 final class Shopper {
+    private static final Pattern ORDER = Pattern.compile("<li>(.*)");
+    private static final Pattern MORE = Pattern.compile("href=\"(\\?cursor=[^\"]+)\"");
     private static final int FULL_CART = 10;
     private static final int UNAVAILABLE = 503;
     private static final Pattern ITEM = Pattern.compile("<li>(.*?)</li>");
@@ -84,6 +88,28 @@ final class Shopper {
         post("/checkout", "order=1");
         changeCart();
         return ordered;
+    }
+
+    /** Buys one item, with an empty cart. */
+    void order(String number, String item) {
+        post("/add", "item=" + item);
+        post("/checkout", "order=" + number);
+    }
+
+    void ship(String key) {
+        post("/ship", "order=" + key);
+    }
+
+    /** The orders on all pages of a list. */
+    List<String> ordersAt(String path) {
+        List<String> orders = new ArrayList<>();
+        for (String query = ""; query != null; ) {
+            String page = send(request(path + query), 200).body();
+            ORDER.matcher(page).results().forEach(order -> orders.add(order.group(1)));
+            Matcher more = MORE.matcher(page);
+            query = more.find() ? more.group(1) : null;
+        }
+        return orders;
     }
 
     void logOut() {
