@@ -209,15 +209,15 @@ class RecipesTest(unittest.TestCase):
 
     def test_concurrent_moves_leave_a_customer_in_one_city(self) -> None:
         cities = ["Oslo", "Bern"]
-        at_once(6, lambda number: recipes.move("erin", cities[number % 2]))
+        at_once(6, lambda number: recipes.customers.update("erin", lambda _: {"city": cities[number % 2]}))
         self.assertEqual(sorted(recipes.customers_in(city) for city in cities), [[], ["erin"]])
-        self.assertEqual(sum(recipes.by_city.partition(city).count() for city in cities), 1)
 
-    def test_a_customer_without_a_city_can_move_also_to_the_same_one(self) -> None:
+    def test_a_customer_is_found_from_getting_a_city_to_being_deleted(self) -> None:
         recipes.customers.put("grace", {"name": "Grace"})
-        recipes.move("grace", "Lima")
-        recipes.move("grace", "Lima")
-        self.assertEqual((recipes.customers_in("Lima"), recipes.customers.get("grace")["name"]), (["grace"], "Grace"))
+        recipes.customers.put("grace", {"name": "Grace", "city": "Lima"})
+        self.assertEqual(recipes.customers_in("Lima"), ["grace"])
+        recipes.customers.delete("grace")
+        self.assertEqual(recipes.customers_in("Lima"), [])
 
 
 class TransactionsTest(unittest.TestCase):

@@ -33,10 +33,10 @@ final class LinkedRecipesIT {
             sites.link(east, west);
             sites.awaitUp(Patience.LIMIT);
             for (Site site : List.of(east, west)) {
-                RecipesPage.commands().forEach(site::succeeds);
+                RecipesPage.RECIPES.commands().forEach(site::succeeds);
                 Files.writeString(
                         shop.resolve(site.name() + ".py"),
-                        RecipesPage.module("'" + site.cluster().seeds() + "', timeout=30"));
+                        RecipesPage.RECIPES.module("'" + site.cluster().seeds() + "', timeout=30"));
             }
 
             Sdk.succeed("venv/bin/python linked_recipes.py", work, shop);

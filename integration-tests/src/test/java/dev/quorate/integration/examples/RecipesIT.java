@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands and programs of docs/develop/recipes.md. The assertions are in {@code src/test/python}. They count increments and the winners of races,
+ * Runs the commands and programs of docs/develop/recipes.md and indexes.md. The assertions are in {@code src/test/python}. They count increments and the winners of races,
  * so the cluster has one node, which no starved peer can leave in doubt.
  */
 @ExtendWith(NodeLogs.class)
@@ -24,24 +24,32 @@ import org.junit.jupiter.api.io.TempDir;
 final class RecipesIT {
     @Test
     void everyRecipeDoesWhatItsPageSays(@TempDir Path work) throws Exception {
+        assertThat(run(RecipesPage.RECIPES, "test_recipes", work)).containsPattern("Ran [1-9]\\d+ tests");
+    }
+
+    @Test
+    void theExamplesOfIndexesDoWhatTheirPageSays(@TempDir Path work) throws Exception {
+        assertThat(run(RecipesPage.INDEXES, "test_indexes", work)).containsPattern("Ran [1-9]\\d* tests");
+    }
+
+    /** Returns what the tests have printed. */
+    private static String run(RecipesPage page, String tests, Path work) throws Exception {
         Path shop = work.resolve("shop");
         PythonEnvironment.withSdk(shop);
         try (Cluster cluster =
                 Cluster.start(work.resolve("cluster"), ClusterPlan.of(1, 138).inThisJvm())) {
-            RecipesPage.commands().forEach(cluster::administer);
+            page.commands().forEach(cluster::administer);
             String settings = "'%s', ca='%s', token='%s', timeout=30"
                     .formatted(
                             cluster.node(1).clientAddress(),
                             cluster.operator().publicAuthority(),
                             cluster.operator().token());
-            Files.writeString(shop.resolve("recipes.py"), RecipesPage.module(settings));
+            Files.writeString(shop.resolve("recipes.py"), page.module(settings));
             Files.copy(
-                    Sdk.REPOSITORY.resolve("integration-tests/src/test/python/test_recipes.py"),
-                    shop.resolve("test_recipes.py"));
+                    Sdk.REPOSITORY.resolve("integration-tests/src/test/python/" + tests + ".py"),
+                    shop.resolve(tests + ".py"));
 
-            assertThat(Sdk.succeed("venv/bin/python -m unittest test_recipes", work, shop)
-                            .said())
-                    .containsPattern("Ran [1-9]\\d+ tests");
+            return Sdk.succeed("venv/bin/python -m unittest " + tests, work, shop).said();
         }
     }
 }
