@@ -2,12 +2,20 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.storage.Table;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +56,50 @@ class SetBucketTest {
         world.skip(Duration.ofMinutes(1));
         world.add(world.c, "pen");
         assertThat(world.copyFrom(world.a).object().siblingCount()).isOne();
+    }
+
+    @Test
+    void anAddKeepsAnItemWhoseTouchIsUnderWayAtItsExpiry() {
+        CompletableFuture<Result<ClientAnswer>> touch = touchAcrossTheExpiryBesideAnAdd(Duration.ofMillis(500));
+        assertThat(ClientCalls.values(touch)).containsExactly("book");
+        assertThat(world.values()).containsExactly("book", "pen");
+    }
+
+    @Test
+    void aTouchFailsIfItEndsSoLongAfterTheExpiryThatAnAddMayHaveDroppedTheItem() {
+        CompletableFuture<Result<ClientAnswer>> touch = touchAcrossTheExpiryBesideAnAdd(Duration.ofSeconds(8));
+        assertThat(ClientCalls.failure(touch).kind()).isEqualTo(Failure.Kind.QUORUM_NOT_MET);
+        assertThat(world.values()).containsExactly("pen");
+    }
+
+    /** Only its coordinator has the touch when the other two owners take an add, so long after the expiry. */
+    private CompletableFuture<Result<ClientAnswer>> touchAcrossTheExpiryBesideAnAdd(Duration afterExpiry) {
+        world.wrote(world.a, world.updating(List.of("book"), List.of(), Duration.ofSeconds(5)));
+        long expiryMillis = world.copyFrom(world.a).object().siblings().get(0).expiryMillis();
+        CoreNode toucher = world.cluster.node(world.a);
+        long nowMillis = toucher.core().whole().clock().wallMillis();
+        world.cluster.pass(Duration.ofMillis(expiryMillis - nowMillis - 100));
+        List<Integer> apart = List.of(world.a.number(), world.c.number());
+        world.cluster.separate((one, other) -> apart.contains(one) && apart.contains(other) && !one.equals(other));
+        world.cluster.hold(message -> message.isRequest()
+                && message.from().equals(world.a)
+                && message.request() instanceof PeerRequest.Replicate);
+        ClientGet get = new ClientGet(
+                MergingWorld.TYPED,
+                Bytes.utf8(MergingWorld.KEY),
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                null,
+                Duration.ofMinutes(1));
+        CompletableFuture<Result<ClientAnswer>> touch =
+                toucher.core().router().get(get, Duration.ofSeconds(20)).toCompletableFuture();
+        world.cluster.pass(afterExpiry.plusMillis(100));
+        world.add(world.c, "pen");
+        world.cluster.releaseAll();
+        world.cluster.heal();
+        world.cluster.deliver();
+        return touch;
     }
 
     @Test

@@ -21,6 +21,15 @@ public final class SetRules {
     public static final Duration REMEMBERED = Duration.ofDays(30);
 
     /**
+     * Writes leave an expired item in the set for so long, since a touch of it may be under way. That covers {@link #MAX_TOUCH_DELAY_SECONDS}, the
+     * difference between two clocks, and the write's read of a majority.
+     */
+    public static final int GRACE_SECONDS = 5;
+
+    /** A touch that ends so long after the expiry that it extends does not count, since a write may have dropped the item. */
+    public static final int MAX_TOUCH_DELAY_SECONDS = 2;
+
+    /**
      * The record after a client's write. Every write also supersedes tombstones and expired items.
      *
      * @param written the added items, or else one tombstone; newly minted, ascending by dot

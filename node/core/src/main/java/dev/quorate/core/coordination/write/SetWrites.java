@@ -122,7 +122,8 @@ final class SetWrites implements WriteSemantics {
             written.add(new Sibling(mint.mint(), time, Sibling.Content.TOMBSTONE, Bytes.EMPTY));
         }
         // The owners that did not answer may have a touch of an item that seems to have expired (rules.md N6).
-        int droppable = outcome.hasMissedMajority() ? 0 : local.lifetimes().droppableSeconds(held);
+        int droppable =
+                outcome.hasMissedMajority() ? 0 : local.lifetimes().droppableSeconds(held) - SetRules.GRACE_SECONDS;
         int nowSeconds = local.nowSeconds();
         StoredRecord record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, droppable);
         if (droppable < nowSeconds && excess(held, record.object()) != null) {

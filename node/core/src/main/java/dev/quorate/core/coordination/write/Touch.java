@@ -12,11 +12,14 @@ import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.SetRules;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -42,6 +45,8 @@ public final class Touch implements WriteFanOut.QuorumListener {
     private DeadlineWheel.Handle timer = DeadlineWheel.Handle.NONE;
     private @Nullable WriteFanOut fanOut;
     private @Nullable GetAnswer answer;
+    // Of the items of a set that this touch has found, the first expiry.
+    private int firstExpirySeconds = Sibling.NO_EXPIRY;
     private boolean finished;
 
     /** Create it before the read begins. */
@@ -80,6 +85,11 @@ public final class Touch implements WriteFanOut.QuorumListener {
         if (extended == null && (onEnoughOwners || !local.lifetimes().isTouchable(object))) {
             finish(Result.of(answer));
             return;
+        }
+        if (bucket.type() == BucketType.SET) {
+            firstExpirySeconds = local.lifetimes().shown(object).stream()
+                    .mapToInt(Sibling::expirySeconds)
+                    .reduce(Sibling.NO_EXPIRY, Math::min);
         }
         timer = node.timers().after(node.timeUntil(deadlineNanos), this::missedQuorum);
         if (!local.records().update(command.key(), hash, lookup -> store(bucket, touched, lookup))) {
@@ -134,10 +144,13 @@ public final class Touch implements WriteFanOut.QuorumListener {
 
     @Override
     public void decided(WriteQuorum.WriteDecision decision) {
-        if (decision == WriteQuorum.WriteDecision.MET) {
-            finish(Result.of(Objects.requireNonNull(answer)));
-        } else {
+        if (decision != WriteQuorum.WriteDecision.MET) {
             missedQuorum();
+        } else if (local.nowSeconds() - firstExpirySeconds >= SetRules.MAX_TOUCH_DELAY_SECONDS) {
+            // A write of another item may have dropped this one meanwhile (rules.md N6).
+            refuse(Failure.Kind.QUORUM_NOT_MET, "an item has expired before enough owners stored its new expiry");
+        } else {
+            finish(Result.of(Objects.requireNonNull(answer)));
         }
     }
 
