@@ -75,11 +75,18 @@ final class SetWrites implements WriteSemantics {
                 : command.mutation() == null;
     }
 
-    /** Even an add supersedes the expired items, and this node may have missed a touch that extended their lives. */
+    /** Even an add supersedes the expired items, and this node may have missed a touch that extended their lives. A full set grants them no grace. */
     @Override
-    public boolean needsOtherOwners(StoredRecord held) {
-        int nowSeconds = local.nowSeconds();
-        return held.object().siblings().stream().anyMatch(item -> item.expirySeconds() <= nowSeconds);
+    public boolean needsOtherOwners(WriteCommand command, StoredRecord held) {
+        VersionedObject set = held.object();
+        int added = command.mutation() instanceof Mutation.SetUpdate update
+                ? update.add().size()
+                : 0;
+        // The other half is for the adds that wait for their partners.
+        boolean mayFill = set.siblingCount() + added > Mutation.SetUpdate.MAX_ITEMS / 2
+                || set.valueBytes() + command.payloadBytes() > maxBytes() / 2;
+        int droppable = local.nowSeconds() - (mayFill ? 0 : SetRules.GRACE_SECONDS);
+        return set.siblings().stream().anyMatch(item -> item.expirySeconds() <= droppable);
     }
 
     /** Without a window, a second copy could come after the client has given up and removed the item. */

@@ -358,7 +358,7 @@ final class WriteAttempt implements WriteSemantics.Outcome {
     }
 
     private void build(@Nullable StoredRecord stored, @Nullable StoredRecord known, CausalContext effective) {
-        if (observed == null && stored != null && semantics.needsOtherOwners(stored)) {
+        if (observed == null && stored != null && semantics.needsOtherOwners(command, stored)) {
             if (offered == null) {
                 observeAndWrite();
             } else {

@@ -164,7 +164,7 @@ interface WriteSemantics {
     }
 
     /** Whether this node's record shows that other owners must be read, although {@link #readsFirst} was false. */
-    default boolean needsOtherOwners(StoredRecord held) {
+    default boolean needsOtherOwners(WriteCommand command, StoredRecord held) {
         return false;
     }
 
