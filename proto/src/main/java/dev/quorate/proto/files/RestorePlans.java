@@ -22,6 +22,9 @@ public final class RestorePlans {
     private static final String FIRST_FORMAT = "quorate.restore.v1";
     private static final int KEY_BYTES = 32;
 
+    /** A snapshot of a lower level has no indexes, and the previous release must be able to read its plan. */
+    private static final int INDEX_LEVEL = 12;
+
     private RestorePlans() {}
 
     public static boolean isReadable(RestorePlan plan) {
@@ -49,6 +52,9 @@ public final class RestorePlans {
                 .setFenceAbove(fenceAbove)
                 .setAgeSeconds(Math.max(0, Duration.between(timeOf(lists), now).toSeconds()));
         Set<String> withParts = lists.stream().map(SnapshotList::getNode).collect(Collectors.toSet());
+        if (common.getLevel() >= INDEX_LEVEL) {
+            plan.addAllIncompleteBuckets(incompleteBuckets(common.getQuorumsList(), withParts));
+        }
         for (SnapshotMember member : common.getMembersList()) {
             plan.addMembers(homes.apply(member.getNode())
                     .setNode(member.getNode())

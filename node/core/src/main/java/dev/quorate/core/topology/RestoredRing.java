@@ -67,15 +67,17 @@ public final class RestoredRing {
 
     /** The ring of a plan in the first format. */
     public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes) {
-        return of(taken, homes, Fencing.GAP_ALONE);
+        return of(taken, homes, Fencing.GAP_ALONE, List.of());
     }
 
     /**
      * @param taken the ring of the snapshot
      * @param homes of exactly the members of its table, also those without a part
+     * @param incomplete the names of the buckets that have too few parts
      * @throws IllegalArgumentException with words for the operator
      */
-    public static RingState of(RingState taken, SortedMap<NodeId, NewHome> homes, Fencing fencing) {
+    public static RingState of(
+            RingState taken, SortedMap<NodeId, NewHome> homes, Fencing fencing, List<String> incomplete) {
         List<NodeId> members = taken.table().members().stream().map(Member::id).toList();
         Check.argument(
                 members.size() == homes.size() && homes.keySet().containsAll(members),
@@ -90,6 +92,8 @@ public final class RestoredRing {
         }
         taken.staged().keySet().forEach(edit::unstage);
         BucketCatalog buckets = LossChanges.withFeedsRestarted(taken.buckets(), taken.version(), bucket -> true);
+        // A key may have survived without its entries (indexes.md IX11).
+        buckets = IndexChanges.rebuilt(buckets, bucket -> incomplete.contains(bucket.name()), edit.version());
         // The restored cluster must reach no other, and must order or give up no machine (rules.md B8).
         return edit.buckets(VersionRanges.restored(IndexChanges.withBuildsRestarted(buckets), fencing))
                 .links(taken.linksEver().stream().map(ClusterLink::removed).toList())

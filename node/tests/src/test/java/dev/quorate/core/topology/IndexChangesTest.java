@@ -14,11 +14,15 @@ import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.FieldType;
 import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.IndexField;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.Change.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +76,26 @@ class IndexChangesTest {
 
     private Index byCity() {
         return indexes().named("by-city");
+    }
+
+    @Test
+    void aRestoreRebuildsOnlyTheIndexesOfBucketsWithTooFewParts() {
+        createUsers(BY_CITY);
+        Index taken = byCity();
+        SortedMap<NodeId, RestoredRing.NewHome> homes = new TreeMap<>();
+        for (Member member : ring.table().members()) {
+            String host = "new-" + member.id();
+            homes.put(
+                    member.id(),
+                    new RestoredRing.NewHome(host, new NodeAddresses(host + ":1", host + ":2", host + ":3")));
+        }
+
+        ring = RestoredRing.of(ring, homes, RestoredRing.Fencing.GAP_ALONE, List.of("default"));
+        assertThat(byCity()).isEqualTo(taken);
+
+        ring = RestoredRing.of(ring, homes, RestoredRing.Fencing.GAP_ALONE, List.of("users"));
+        assertThat(byCity().isReady()).isFalse();
+        assertThat(ring.buckets().isDropped(taken.id())).isTrue();
     }
 
     @Test

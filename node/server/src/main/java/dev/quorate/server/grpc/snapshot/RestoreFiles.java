@@ -124,7 +124,10 @@ public final class RestoreFiles {
         return new ClusterSettings(
                 taken.node(),
                 RestoredRing.of(
-                        taken.ring(), homes, new RestoredRing.Fencing(plan.getAgeSeconds(), plan.getFenceAbove())),
+                        taken.ring(),
+                        homes,
+                        new RestoredRing.Fencing(plan.getAgeSeconds(), plan.getFenceAbove()),
+                        plan.getIncompleteBucketsList()),
                 plan.getClusterId(),
                 taken.clusterNumber(),
                 taken.clusterName(),
