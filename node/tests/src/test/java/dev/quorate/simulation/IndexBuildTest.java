@@ -19,6 +19,7 @@ import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.simulation.world.SimLoops;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -102,12 +103,34 @@ class IndexBuildTest {
         BuildProgress progress = progress(story, 2);
         assertThat(progress.obstacle()).contains(last, "the limit is 256");
         assertThat(progress.percent()).isBetween(50, 99);
+        long stored = story.count("index_entries_stored_total");
         story.pass(60_000);
+        assertThat(story.count("index_entries_stored_total"))
+                .as("the keys before it are not stored again")
+                .isEqualTo(stored);
         assertThat(BuildProgress.of(story.index("by-city"), "").percent()).isEqualTo(progress.percent());
 
         story.put(1, last, in("Oslo"));
         story.awaitReady(BY_CITY);
         assertThat(story.find(1, BY_CITY, "Oslo")).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @Test
+    void valuesWithTheMostEntriesAreBuiltAndWrittenOverSlowLines() {
+        IndexStory.Site site = new IndexStory.Site();
+        // In a burst, the simulated lines take up to nine times as long.
+        site.latencyNanos = 20_000_000;
+        IndexStory story = site.with();
+        story.put(1, KEY, "{\"city\":" + IntStream.range(0, 256).boxed().toList() + "}");
+
+        story.create(BY_CITY);
+        story.awaitReady(BY_CITY);
+        assertThat(story.find(2, BY_CITY, "255")).containsExactly(KEY);
+
+        String others = "{\"city\":" + IntStream.range(256, 512).boxed().toList() + "}";
+        IndexStory.answer(story.await(story.begin(
+                1, process -> process.router().write(IndexStory.writing(KEY, others, null), Duration.ofSeconds(10)))));
+        assertThat(story.find(2, BY_CITY, "511")).containsExactly(KEY);
     }
 
     @Test

@@ -392,7 +392,8 @@ final class RequestBatch {
         List<RegisterOperation.Reindex> reindexes = new ArrayList<>(0);
         for (PlannedAnswer planned : answers) {
             if (planned.request.operation() instanceof RegisterOperation.Reindex reindex
-                    && planned.result instanceof Result.Answered) {
+                    && planned.result instanceof Result.Answered
+                    && !planned.request.isAnswered()) {
                 reindexes.add(reindex);
             }
         }

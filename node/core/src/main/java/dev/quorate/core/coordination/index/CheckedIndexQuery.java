@@ -17,6 +17,7 @@ import dev.quorate.core.ring.FieldType;
 import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.IndexField;
 import dev.quorate.core.storage.Storage.KeyRange;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -48,19 +49,18 @@ record CheckedIndexQuery(Bucket bucket, Index index, Key group, KeyRange sortKey
                             + ", and then for any leading sort fields of " + index.sort() + ", but got "
                             + query.equal().size());
         }
-        Bytes partition = Bytes.EMPTY;
-        Bytes leading = Bytes.EMPTY;
-        for (int place = 0; place < query.equal().size(); place++) {
-            Bytes encoded =
-                    encode(indexes.reader, fields.get(place), query.equal().get(place), "equal");
-            partition = place < partitionFields ? partition.concat(encoded) : partition;
-            leading = place < partitionFields ? leading : leading.concat(encoded);
+        List<Bytes> equal = new ArrayList<>();
+        for (Bytes operand : query.equal()) {
+            equal.add(encode(indexes.reader, fields.get(equal.size()), operand, "equal"));
         }
+        List<Bytes> partition = equal.subList(0, partitionFields);
+        Bytes leading = equal.stream().skip(partitionFields).reduce(Bytes.EMPTY, Bytes::concat);
         KeyRange whole = range(indexes.reader, index, query, leading);
         ByteWriter identity = new ByteWriter(64);
         identity.text(index.name() + index.partition() + index.sort() + query.reverse());
-        List.of(partition, whole.from(), Objects.requireNonNullElse(whole.endExclusive(), Bytes.EMPTY))
-                .forEach(identity::sized);
+        partition.forEach(identity::sized);
+        identity.sized(whole.from());
+        identity.sized(Objects.requireNonNullElse(whole.endExclusive(), Bytes.EMPTY));
         CheckedIndexQuery first = new CheckedIndexQuery(
                 bucket,
                 index,

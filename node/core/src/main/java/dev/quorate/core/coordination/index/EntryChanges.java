@@ -4,7 +4,6 @@ import dev.quorate.core.consensus.IndexUpkeep;
 import dev.quorate.core.consensus.RegisterOperation;
 import dev.quorate.core.coordination.index.EntryKeys.ValueEntries;
 import dev.quorate.core.model.Key;
-import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.version.RegisterState;
@@ -18,22 +17,22 @@ import org.jspecify.annotations.Nullable;
 
 /** The entries that one batch of a key stores before its accepts, and deletes after the one that succeeds. Confined to the event loop. */
 final class EntryChanges implements IndexUpkeep.BatchEntries {
-    private final NodeContext node;
+
     private final EntryKeys entries;
     private final EntryWriter writer;
     private final Key key;
+    private final Duration patience;
     // Of all attempts, or each lost round would leave stale entries (indexes.md IX3).
     private final Set<Key> met = new LinkedHashSet<>();
     private ValueEntries proposed = ValueEntries.NONE;
-    private long patienceNanos;
 
-    /** @param patience for the entries of all attempts. The other requests of the key wait behind them */
-    EntryChanges(NodeContext node, EntryKeys entries, EntryWriter writer, Key key, Duration patience) {
-        this.node = node;
+    /** @param patience for each entry. The other requests of the key wait behind it */
+    EntryChanges(EntryKeys entries, EntryWriter writer, Key key, Duration patience) {
+
         this.entries = entries;
         this.writer = writer;
         this.key = key;
-        this.patienceNanos = patience.toNanos();
+        this.patience = patience;
     }
 
     @Override
@@ -62,11 +61,7 @@ final class EntryChanges implements IndexUpkeep.BatchEntries {
 
     @Override
     public void store(List<Key> missing, long ballot, long asOf, Consumer<@Nullable Failure> done) {
-        long deadlineNanos = node.clock().nanos() + patienceNanos;
-        writer.store(missing, IndexEntry.live(ballot, key.bytes()), asOf, false, deadlineNanos, failure -> {
-            patienceNanos = node.timeUntil(deadlineNanos).toNanos();
-            done.accept(failure);
-        });
+        writer.store(missing, IndexEntry.live(ballot, key.bytes()), asOf, false, patience, done);
     }
 
     @Override

@@ -159,10 +159,10 @@ public final class EntryKeys {
             }
         }
         Bytes sortKey = sortKey(sortFields, key);
+        Bytes others = digestOf(index, otherPartitionFields);
         for (Bytes element : distinct) {
             entries.keys.add(new Key(
-                    index.id(),
-                    group(index, element.concat(otherPartitionFields)).bytes().concat(sortKey)));
+                    index.id(), groupOf(index, element.concat(others)).bytes().concat(sortKey)));
         }
     }
 
@@ -189,7 +189,20 @@ public final class EntryKeys {
     }
 
     /** The partition key and the separator for these encoded partition fields. */
-    public Key group(Index index, Bytes partitionFields) {
+    public Key group(Index index, List<Bytes> partitionFields) {
+        Bytes others = partitionFields.stream().skip(1).reduce(Bytes.EMPTY, Bytes::concat);
+        Bytes first = partitionFields.isEmpty() ? Bytes.EMPTY : partitionFields.get(0);
+        return groupOf(index, first.concat(digestOf(index, others)));
+    }
+
+    /** Stands for the partition fields after the first, or each element of an array would hash them again, however long they are. */
+    private Bytes digestOf(Index index, Bytes otherPartitionFields) {
+        return otherPartitionFields.isEmpty()
+                ? Bytes.EMPTY
+                : keyspace.plainHash(new Key(index.id(), otherPartitionFields)).toBytes();
+    }
+
+    private Key groupOf(Index index, Bytes partitionFields) {
         String digits = keyspace.plainHash(new Key(index.id(), partitionFields))
                 .toBytes()
                 .hex();

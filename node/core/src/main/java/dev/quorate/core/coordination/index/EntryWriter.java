@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 /** Brings entries and their tombstones to an owner, and repeats that after temporary failures. Confined to the event loop. */
 final class EntryWriter {
     /** Of the entries of one key. */
-    private static final int MAX_OPEN_OF_A_KEY = 32;
+    private static final int MAX_OPEN_OF_A_KEY = 128;
+
+    /** A build stores the entries of many keys at a time. */
+    private static final int MAX_OPEN_OF_A_BUILT_KEY = 4;
 
     /** With more deletes under way, none is repeated. A query removes those entries when it meets them. */
     private static final int MAX_OPEN_DELETES = 65_536;
@@ -75,6 +78,7 @@ final class EntryWriter {
 
     /**
      * @param entry the record for each of these keys
+     * @param patience for each entry, or a value with thousands could never be written
      * @param done receives null when each is on a majority. After a failure, the entries that have not begun are left out
      */
     void store(
@@ -82,19 +86,19 @@ final class EntryWriter {
             VersionedObject entry,
             long asOf,
             boolean forBuild,
-            long deadlineNanos,
+            Duration patience,
             Consumer<@Nullable Failure> done) {
         long bytes = hold(keys);
         List<Failure> failures = new ArrayList<>(0);
         TaskWindow.forEach(
                 keys,
-                MAX_OPEN_OF_A_KEY,
+                forBuild ? MAX_OPEN_OF_A_BUILT_KEY : MAX_OPEN_OF_A_KEY,
                 (key, ended) -> {
                     if (!failures.isEmpty()) {
                         ended.run();
                         return;
                     }
-                    new OpenEntry(key, entry, asOf, forBuild, deadlineNanos, failure -> {
+                    new OpenEntry(key, entry, asOf, forBuild, patience, failure -> {
                                 (failure == null ? stored : notStored).increment();
                                 if (failure != null) {
                                     failures.add(failure);
@@ -112,13 +116,13 @@ final class EntryWriter {
     /** @param ballot of a chosen state that lacks these entries */
     void delete(Collection<Key> keys, long ballot, long asOf) {
         long bytes = hold(keys);
-        long deadlineNanos = node.clock().nanos() + DELETE_PATIENCE.toNanos();
+
         VersionedObject tombstone = IndexEntry.deleted(ballot);
         openDeletes += keys.size();
         TaskWindow.forEach(
                 keys,
                 MAX_OPEN_OF_A_KEY,
-                (key, ended) -> new OpenEntry(key, tombstone, asOf, false, deadlineNanos, failure -> {
+                (key, ended) -> new OpenEntry(key, tombstone, asOf, false, DELETE_PATIENCE, failure -> {
                             openDeletes--;
                             (failure == null ? deleted : notDeleted).increment();
                             ended.run();
@@ -150,13 +154,13 @@ final class EntryWriter {
                 VersionedObject entry,
                 long asOf,
                 boolean forBuild,
-                long deadlineNanos,
+                Duration patience,
                 Consumer<@Nullable Failure> done) {
             this.key = key;
             this.entry = entry;
             this.asOf = asOf;
             this.forBuild = forBuild;
-            this.deadlineNanos = deadlineNanos;
+            this.deadlineNanos = node.clock().nanos() + patience.toNanos();
             this.done = done;
         }
 

@@ -2,6 +2,7 @@ package dev.quorate.core.coordination.index;
 
 import dev.quorate.core.coordination.scan.AllOwnersScan.ScanStep;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
@@ -21,10 +22,13 @@ import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,10 +42,13 @@ final class IndexBuild {
     private static final int WIDENING = 4;
 
     private static final int KEYS_OF_A_STEP = 1000;
+    /** After a step that has failed. The next one may well fail at its first key. */
+    private static final int KEYS_OF_A_RETRY = 16;
+
     private static final int MAX_OPEN_KEYS = 256;
     private static final int MAX_OPEN_KEYS_BESIDE_CLIENTS = 32;
 
-    /** In default timeouts, for each half of a step. */
+    /** In default timeouts, for the scan of a step, and for each entry. */
     private static final int STEP_TIMEOUTS = 5;
 
     private final Indexes indexes;
@@ -73,17 +80,18 @@ final class IndexBuild {
         return obstacle;
     }
 
-    /** The index must exist, and have keys ahead. {@code done} receives the number of keys that the step has read. */
+    /** The index must exist, and have keys ahead. {@code done} receives its work: the keys that the step has read, and their further entries. */
     void step(boolean besideClients, IntConsumer done) {
         Bucket bucket = Objects.requireNonNull(local.keyspace().indexedBy(index.id()));
         long asOf = node.asOf();
-        long deadlineNanos = deadlineNanos();
+        long deadlineNanos = node.clock().nanos() + patience().toNanos();
+        int keys = besideClients ? BackgroundThrottle.SHORT_PAGE_KEYS : KEYS_OF_A_STEP;
         unfitKey = "";
         indexes.scan.step(
                 bucket,
                 Objects.requireNonNull(index.buildsFrom()),
                 slots,
-                besideClients ? BackgroundThrottle.SHORT_PAGE_KEYS : KEYS_OF_A_STEP,
+                obstacle.isEmpty() ? keys : KEYS_OF_A_RETRY,
                 (key, then) -> reindex(key, deadlineNanos, then),
                 deadlineNanos,
                 result -> {
@@ -97,9 +105,8 @@ final class IndexBuild {
                 });
     }
 
-    private long deadlineNanos() {
-        return node.clock().nanos()
-                + STEP_TIMEOUTS * local.config().defaultTimeout().toNanos();
+    private Duration patience() {
+        return local.config().defaultTimeout().multipliedBy(STEP_TIMEOUTS);
     }
 
     private void reindex(Key key, long deadlineNanos, Consumer<Result<GetAnswer>> then) {
@@ -138,9 +145,12 @@ final class IndexBuild {
         private final ScanStep step;
         private final long asOf;
         private final IntConsumer done;
-        private final long deadlineNanos = deadlineNanos();
-        private long skipped;
+        // By their places in the step, the keys that have a value and no entry.
+        private final BitSet skipped = new BitSet();
+        private int furtherEntries;
+        // Of the first key in the order of the hashes that has failed.
         private @Nullable Failure failure;
+        private int failedPlace = Integer.MAX_VALUE;
 
         StepEntries(ScanStep step, long asOf, IntConsumer done) {
             this.step = step;
@@ -149,10 +159,12 @@ final class IndexBuild {
         }
 
         void store(int maxOpen) {
-            TaskWindow.forEach(step.records(), maxOpen, this::store, this::finish);
+            TaskWindow.forEach(
+                    IntStream.range(0, step.records().size()).boxed().toList(), maxOpen, this::store, this::finish);
         }
 
-        private void store(KeyedObject record, Runnable ended) {
+        private void store(int place, Runnable ended) {
+            KeyedObject record = step.records().get(place);
             boolean confirmed = Ballots.areIn(record.object());
             VersionedObject shown =
                     confirmed ? RegisterState.of(record.object()).shown() : record.object();
@@ -164,35 +176,52 @@ final class IndexBuild {
             Sibling value = shown.siblings().get(0);
             EntryKeys.ValueEntries all = indexes.writes.entries.of(key, value.kind(), value.value());
             List<Key> entries = all.in(index.id());
-            skipped += entries.isEmpty() ? 1 : 0;
+            skipped.set(place, entries.isEmpty());
+            furtherEntries += Math.max(0, entries.size() - 1);
             Failure objection = all.objections().get(index.id());
             if (objection != null) {
                 noteUnfit(key, objection);
-                failure = objection;
+                fail(place, objection);
             }
             if (!confirmed || entries.isEmpty()) {
                 ended.run();
                 return;
             }
             VersionedObject entry = IndexEntry.live(Ballots.of(record.object()).accepted(), key.bytes());
-            indexes.writes.writer.store(entries, entry, asOf, true, deadlineNanos, notStored -> {
-                failure = failure == null ? notStored : failure;
+            indexes.writes.writer.store(entries, entry, asOf, true, patience(), notStored -> {
+                if (notStored != null) {
+                    fail(place, notStored);
+                }
                 ended.run();
             });
         }
 
+        private void fail(int place, Failure cause) {
+            if (place < failedPlace) {
+                failedPlace = place;
+                failure = cause;
+            }
+        }
+
         private void finish() {
+            // The keys begin in their order, so all before a failed one are done, and the next step does not repeat
+            // them.
+            int passed = Math.min(failedPlace, step.records().size());
+            KeyHash next = failure == null
+                    ? step.next()
+                    : local.keyspace().hash(step.records().get(failedPlace).key());
+            index = index.withProgress(
+                    next, index.skippedKeys() + skipped.get(0, passed).cardinality());
+            visited.add(passed);
             if (failure != null) {
                 stop(failure);
             } else {
                 obstacle = "";
-                index = index.withProgress(step.next(), index.skippedKeys() + skipped);
-                visited.add(step.records().size());
                 slots = step.completeSlots() == slots
                         ? Math.min(WIDENING * slots, PeerRequest.ScanSlots.MAX_RANGES)
                         : Math.max(1, step.completeSlots());
             }
-            done.accept(step.records().size());
+            done.accept(step.records().size() + furtherEntries);
         }
     }
 }

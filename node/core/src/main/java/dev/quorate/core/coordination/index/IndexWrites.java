@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination.index;
 
-import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.consensus.IndexUpkeep;
 import dev.quorate.core.consensus.RegisterOperation;
 import dev.quorate.core.coordination.read.ReadCoordinator;
@@ -16,6 +15,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.version.IndexEntry;
 import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
@@ -70,16 +70,14 @@ public final class IndexWrites implements IndexUpkeep {
     @Override
     public BatchEntries forBatch(Key key) {
         return new EntryChanges(
-                local.node(),
-                entries,
-                writer,
-                key,
-                local.config().defaultTimeout().dividedBy(2));
+                entries, writer, key, local.config().defaultTimeout().dividedBy(2));
     }
 
     /** Answers a request whose row this node has. */
     public void store(PeerRequest.StoreEntry request, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
-        if (!request.forBuild() && IndexEntry.isEntry(request.object()) && !request.object().isDeleted()) {
+        if (!request.forBuild()
+                && IndexEntry.isEntry(request.object())
+                && !request.object().isDeleted()) {
             observer.used(request.key(), request.object().siblings().get(0).value(), /* isQuery= */ false);
         }
         replication.store(request, hash, timeout, answer);

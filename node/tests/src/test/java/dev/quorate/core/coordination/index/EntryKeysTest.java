@@ -69,7 +69,7 @@ class EntryKeysTest {
         assertThat(entries(List.of(CITY), List.of(AGE, ICON), json))
                 .containsExactly("d8cb95ebd4983736603fcafa8a1bf202/b927c6" + "01010102ff00" + HASH_OF_KEY);
         assertThat(entries(List.of(CITY, AGE), List.of(), json))
-                .containsExactly("e0641968d099d4a4de6fe578442e62f1/" + HASH_OF_KEY);
+                .containsExactly("6428821ee8c0fecf852a647be896969d/" + HASH_OF_KEY);
         assertThat(entries(List.of(), List.of(CITY), json))
                 .containsExactly("1d8e991efbbd40ac3caac29c04371beb/4f736c6f00" + HASH_OF_KEY);
     }
