@@ -392,7 +392,8 @@ final class RequestBatch {
         List<RegisterOperation.CorrectIndex> reindexes = new ArrayList<>(0);
         for (PlannedAnswer planned : answers) {
             if (planned.request.operation() instanceof RegisterOperation.CorrectIndex reindex
-                    && planned.result instanceof Result.Answered) {
+                    && planned.result instanceof Result.Answered
+                    && !planned.request.isAnswered()) {
                 reindexes.add(reindex);
             }
         }

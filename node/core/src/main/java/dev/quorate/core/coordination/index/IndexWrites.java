@@ -72,11 +72,7 @@ public final class IndexWrites implements IndexUpkeep {
     @Override
     public BatchEntries forBatch(Key key) {
         return new EntryChanges(
-                local.node(),
-                entries,
-                writer,
-                key,
-                local.config().defaultTimeout().dividedBy(2));
+                entries, writer, key, local.config().defaultTimeout().dividedBy(2));
     }
 
     /** Answers a request whose row this node has. */
