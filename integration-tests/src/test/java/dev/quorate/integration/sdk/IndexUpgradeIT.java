@@ -1,5 +1,9 @@
 package dev.quorate.integration.sdk;
 
+import dev.quorate.integration.process.StalledPeers;
+import dev.quorate.integration.process.InProcessKvctl;
+import dev.quorate.integration.cluster.Polls;
+import java.util.Map;
 import static dev.quorate.integration.load.IndexWriters.BY_CITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,7 +42,9 @@ final class IndexUpgradeIT {
         try (ConformanceCluster nodes = new ConformanceCluster()) {
             nodes.startRelease(folder.resolve("nodes"), FormerRelease.PREVIOUS.classPath());
             Cluster cluster = nodes.cluster();
-            cluster.createBucket(IndexWriters.BUCKET, "--type", "linearizable");
+            ConformanceCluster.administer(cluster, "bucket create " + IndexWriters.BUCKET + " --type linearizable");
+            Polls.sparingly("all nodes know the bucket")
+                    .until(() -> cluster.nodes().stream().map(node -> node.cluster().getEpoch()).distinct().count() == 1);
             try (QuorateClient client = cluster.client()) {
                 IndexWriters.fill(client, KEYS);
                 upgradeAndIndex(cluster, client);
@@ -74,7 +80,7 @@ final class IndexUpgradeIT {
                 }
             }
             cluster.upgrade();
-            cluster.administer(BY_CITY.createCommand());
+            ConformanceCluster.administer(cluster, String.join(" ", BY_CITY.createCommand()));
             BY_CITY.awaitReady(cluster, Patience.LIMIT);
             writers.check(BY_CITY, /* mayBeUnready= */ false);
             writers.goOnFor(3 * CALLS);
@@ -85,7 +91,9 @@ final class IndexUpgradeIT {
 
     /** The first node has this release. */
     private static void assertRefusesAnIndex(Cluster cluster) {
-        Programs.Ended refused = cluster.operator().kvctl(cluster.seeds(List.of(1)), BY_CITY.createCommand());
+        Map<String, String> environment =
+                Map.of("KVCTL_ENDPOINTS", cluster.seeds(List.of(1)), "KVCTL_TIMEOUT", Patience.LIMIT.toSeconds() + "s");
+        Programs.Ended refused = StalledPeers.outlast(() -> InProcessKvctl.run(cluster.node(1).folder(), environment, BY_CITY.createCommand()));
         assertThat(refused.exitCode()).as("%s", refused).isNotZero();
         assertThat(refused.err()).contains("level 12", "kvctl cluster upgrade");
     }

@@ -271,7 +271,7 @@ final class StorageFormatIT {
     }
 
     /**
-     * Commit COMMIT wrote one node, which was killed with {@code dan} and the move of {@code bob} only in its log. The index {@code by-note} has long sort
+     * Commit 4b26fd7d wrote one node, which was killed with {@code dan} and the move of {@code bob} only in its log. The index {@code by-note} has long sort
      * keys, {@code by-tag} waits for a key with too many tags, and a fourth index was dropped.
      */
     @Test
@@ -287,7 +287,7 @@ final class StorageFormatIT {
         assertThat(kvctl("index", "ls")).contains("by-tag").doesNotContain("by-name");
 
         kvctl("put", "ann", "{\"city\":\"Bergen\",\"age\":-1,\"tags\":[\"new\"]}", "--bucket", "users");
-        kvctl("delete", "crowded", "--bucket", "users");
+        kvctl("del", "crowded", "--bucket", "users");
         kvctl("index", "create", "by-tag", "--bucket", "users", "--partition", "tags");
         assertThat(listedBy("by-city", "Bergen")).containsExactly("ann", "bob");
         assertThat(listedBy("by-tag", "new")).containsExactlyInAnyOrder("ann", "cat");
