@@ -4,7 +4,6 @@ import static dev.quorate.simulation.IndexStory.BUCKET;
 import static dev.quorate.simulation.IndexStory.BY_AGE;
 import static dev.quorate.simulation.IndexStory.BY_CITY;
 import static dev.quorate.simulation.IndexStory.KEY;
-import static dev.quorate.simulation.IndexStory.MILLI;
 import static dev.quorate.simulation.IndexStory.answer;
 import static dev.quorate.simulation.IndexStory.failure;
 import static dev.quorate.simulation.IndexStory.in;
@@ -13,9 +12,6 @@ import static dev.quorate.simulation.IndexStory.writing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.ClientIndexQuery.FieldRange;
-import dev.quorate.core.operation.ClientIndexQuery.IndexAnswer;
-import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.BuildProgress;
 import dev.quorate.core.peer.PeerRequest;
@@ -23,6 +19,7 @@ import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.simulation.world.SimLoops;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -67,7 +64,9 @@ class IndexBuildTest {
         story.awaitReady(BY_CITY);
         story.awaitReady(BY_AGE);
 
-        assertThat(story.count("consensus_accepts_total")).as("no key is written again").isEqualTo(accepts);
+        assertThat(story.count("consensus_accepts_total"))
+                .as("no key is written again")
+                .isEqualTo(accepts);
         assertThat(story.find(2, BY_CITY, "Oslo")).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(story.find(3, BY_AGE)).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(story.index("by-city").skippedKeys()).isEqualTo(1);
@@ -94,7 +93,8 @@ class IndexBuildTest {
     void aBuildWaitsAtAnOversizedValueAndNotesItsProgress() {
         IndexStory story = IndexStory.with();
         List<String> keys = story.fill(20, in("Oslo"));
-        String last = Collections.max(keys, Comparator.comparing(key -> story.cluster.ring().hash(story.key(key))));
+        String last = Collections.max(
+                keys, Comparator.comparing(key -> story.cluster.ring().hash(story.key(key))));
         story.put(1, last, "{\"city\":" + IntStream.range(0, 257).boxed().toList() + "}");
         story.create(BY_CITY);
         story.pass(3_000);
@@ -103,12 +103,34 @@ class IndexBuildTest {
         BuildProgress progress = progress(story, 2);
         assertThat(progress.obstacle()).contains(last, "the limit is 256");
         assertThat(progress.percent()).isBetween(50, 99);
+        long stored = story.count("index_entries_stored_total");
         story.pass(60_000);
+        assertThat(story.count("index_entries_stored_total"))
+                .as("the keys before it are not stored again")
+                .isEqualTo(stored);
         assertThat(BuildProgress.of(story.index("by-city"), "").percent()).isEqualTo(progress.percent());
 
         story.put(1, last, in("Oslo"));
         story.awaitReady(BY_CITY);
         assertThat(story.find(1, BY_CITY, "Oslo")).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @Test
+    void valuesWithTheMostEntriesAreBuiltAndWrittenOverSlowLines() {
+        IndexStory.Site site = new IndexStory.Site();
+        // In a burst, the simulated lines take up to nine times as long.
+        site.latencyNanos = 20_000_000;
+        IndexStory story = site.with();
+        story.put(1, KEY, "{\"city\":" + IntStream.range(0, 256).boxed().toList() + "}");
+
+        story.create(BY_CITY);
+        story.awaitReady(BY_CITY);
+        assertThat(story.find(2, BY_CITY, "255")).containsExactly(KEY);
+
+        String others = "{\"city\":" + IntStream.range(256, 512).boxed().toList() + "}";
+        IndexStory.answer(story.await(story.begin(
+                1, process -> process.router().write(IndexStory.writing(KEY, others, null), Duration.ofSeconds(10)))));
+        assertThat(story.find(2, BY_CITY, "511")).containsExactly(KEY);
     }
 
     @Test
@@ -135,7 +157,8 @@ class IndexBuildTest {
         int first = owners.get(0);
         story.put(first, KEY, in("Oslo"));
         story.refuse(message -> message.request() instanceof PeerRequest.Vote);
-        assertThat(failure(story.write(first, KEY, in("Bergen"))).kind().nothingWritten()).isFalse();
+        assertThat(failure(story.write(first, KEY, in("Bergen"))).kind().nothingWritten())
+                .isFalse();
         story.pass(3_000);
         story.heal();
 
@@ -154,7 +177,8 @@ class IndexBuildTest {
         story.put(first, KEY, in("Oslo"));
         story.pass(100);
         int older = story.index("by-age").id();
-        story.park(message -> message.request() instanceof PeerRequest.Keyed keyed && keyed.key().bucketId() == older);
+        story.park(message -> message.request() instanceof PeerRequest.Keyed keyed
+                && keyed.key().bucketId() == older);
         var write = story.beginWrite(first, writing(KEY, in("Bergen"), null));
         story.awaitParked();
 
@@ -194,7 +218,8 @@ class IndexBuildTest {
         assertThat(story.find(1, BY_CITY, "Bergen")).isEqualTo(moved);
         assertThat(story.find(1, BY_CITY, "Oslo")).containsExactlyInAnyOrderElementsOf(keys);
         assertThat(story.find(1, BY_AGE))
-                .containsExactlyInAnyOrderElementsOf(Stream.concat(keys.stream(), moved.stream()).toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(keys.stream(), moved.stream()).toList());
     }
 
     @Test
@@ -222,7 +247,10 @@ class IndexBuildTest {
         List<String> keys = story.fill(20, in("Oslo"));
         List<NodeId> voters = story.cluster.ring().latest().voters();
         List<Integer> lost = List.of(5, 6);
-        assertThat(voters.stream().filter(voter -> !lost.contains(voter.number())).count()).isGreaterThan(voters.size() / 2);
+        assertThat(voters.stream()
+                        .filter(voter -> !lost.contains(voter.number()))
+                        .count())
+                .isGreaterThan(voters.size() / 2);
         lost.forEach(story.cluster::kill);
 
         story.operator.commit(new StagedChange.Replace(null, true), 5, 6);
@@ -250,10 +278,30 @@ class IndexBuildTest {
         assertCompleteAgain(story, keys);
     }
 
+    @Test
+    @Tag("full")
+    void aRecoveryOfTheVotersAndAnAcceptedLossRebuildTheIndex() {
+        IndexStory story = new IndexStory.Site().founders(3).with(BY_CITY);
+        List<String> keys = story.fill(20, in("Oslo"));
+        int first = story.index("by-city").id();
+        story.operator.change((topology, done) -> topology.prepareLoss(bucket -> true, IndexStory.TIMEOUT, done));
+        assertThat(story.index("by-city").id()).isNotEqualTo(first);
+        assertCompleteAgain(story, keys);
+
+        List<NodeId> lost = List.of(new NodeId(2), new NodeId(3));
+        lost.forEach(node -> story.cluster.kill(node.number()));
+        story.pass(20_000);
+        story.operator.change((topology, done) ->
+                topology.recover(lost, topology.recoveryConfirmation(lost), IndexStory.TIMEOUT, done));
+
+        assertNotReady(story);
+    }
+
     private static void assertCompleteAgain(IndexStory story, List<String> keys) {
         story.awaitReady(BY_CITY);
         story.pass(10_000);
-        List<String> survivors = keys.stream().filter(key -> story.get(1, key) != null).toList();
+        List<String> survivors =
+                keys.stream().filter(key -> story.get(1, key) != null).toList();
         assertThat(story.find(1, BY_CITY, "Oslo")).isNotEmpty().containsExactlyInAnyOrderElementsOf(survivors);
     }
 
@@ -270,10 +318,12 @@ class IndexBuildTest {
         assertThat(failure(story.page(1, query(BY_CITY, "Oslo"))).kind()).isEqualTo(Failure.Kind.INDEX_NOT_FOUND);
         assertThat(story.entries()).hasSize(3 * 5);
 
-        story.operator.change((topology, done) -> topology.dropBucket(BUCKET, story.key(KEY).bucketId(), IndexStory.TIMEOUT, done));
+        story.operator.change(
+                (topology, done) -> topology.dropBucket(BUCKET, story.key(KEY).bucketId(), IndexStory.TIMEOUT, done));
         story.pass(10_000);
         assertThat(story.cluster.records()).isEmpty();
-        assertThat(story.cluster.serving()).allMatch(node -> node.storage().content(Table.ORDER).isEmpty());
+        assertThat(story.cluster.serving())
+                .allMatch(node -> node.storage().content(Table.ORDER).isEmpty());
     }
 
     @Test
@@ -288,7 +338,8 @@ class IndexBuildTest {
 
         story.operator.change((topology, done) -> topology.stageReplicas(5, IndexStory.TIMEOUT, done));
         story.operator.commit(new StagedChange.Join(), 6);
-        story.runUntil(() -> story.cluster.ring().table().width() == 5 && !story.cluster.ring().latest().growth().isUnderWay());
+        story.runUntil(() -> story.cluster.ring().table().width() == 5
+                && !story.cluster.ring().latest().growth().isUnderWay());
         story.pass(15_000);
         long compared = story.count("anti_entropy_leaf_comparisons_total");
         story.pass(3_000);

@@ -68,7 +68,7 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
     static Setup setup(long seed, int nodes, int founders, int log2Slots, long latencyNanos, double coldReads) {
         return new Setup(
                 seed,
- nodes,
+                nodes,
                 3,
                 2,
                 2,
@@ -77,7 +77,9 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
                 1,
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 latencyNanos,
-                true, MILLI, coldReads,
+                true,
+                MILLI,
+                coldReads,
                 MILLI,
                 0,
                 0,
@@ -156,7 +158,7 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
 
     static <A> A answer(Result<A> result) {
         return result.match(answer -> answer, failure -> {
-            throw new AssertionError(failure);
+            throw new AssertionError("expected an answer, but got " + failure);
         });
     }
 

@@ -5,19 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.FieldType;
 import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.IndexField;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.Change.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -25,17 +30,24 @@ class IndexChangesTest {
     private static final Index BY_CITY = index("by-city", "/city");
 
     private final BucketChanges buckets = new BucketChanges(PlanWorld.BUCKETS, () -> 1000);
-    private RingState ring = Changes.upgraded(PlanWorld.ofFiles(4, 1, 2), PlanWorld.BUCKETS)
-            .edit()
-            .level(Feature.INDEXES.level())
-            .build();
+    private RingState ring = Changes.upgraded(PlanWorld.ofFiles(4, 1, 2), PlanWorld.BUCKETS);
 
     private static Index index(String name, String path) {
         return new Index(name, List.of(new IndexField(path, FieldType.TEXT)), List.of());
     }
 
     private static Bucket linearizable(String name, List<Index> indexes) {
-        return new Bucket(name, 7, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN, Mode.STRICT, Mode.STRICT, Bucket.Repair.ASYNC, Bytes.EMPTY)
+        return new Bucket(
+                        name,
+                        7,
+                        3,
+                        2,
+                        2,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Mode.STRICT,
+                        Mode.STRICT,
+                        Bucket.Repair.ASYNC,
+                        Bytes.EMPTY)
                 .withType(BucketType.LINEARIZABLE, 0)
                 .withIndexes(BucketIndexes.of(indexes));
     }
@@ -67,6 +79,26 @@ class IndexChangesTest {
     }
 
     @Test
+    void aRestoreRebuildsOnlyTheIndexesOfBucketsWithTooFewParts() {
+        createUsers(BY_CITY);
+        Index taken = byCity();
+        SortedMap<NodeId, RestoredRing.NewHome> homes = new TreeMap<>();
+        for (Member member : ring.table().members()) {
+            String host = "new-" + member.id();
+            homes.put(
+                    member.id(),
+                    new RestoredRing.NewHome(host, new NodeAddresses(host + ":1", host + ":2", host + ":3")));
+        }
+
+        ring = RestoredRing.of(ring, homes, RestoredRing.Fencing.GAP_ALONE, List.of("default"));
+        assertThat(byCity()).isEqualTo(taken);
+
+        ring = RestoredRing.of(ring, homes, RestoredRing.Fencing.GAP_ALONE, List.of("users"));
+        assertThat(byCity().isReady()).isFalse();
+        assertThat(ring.buckets().isDropped(taken.id())).isTrue();
+    }
+
+    @Test
     void anIndexOfANewBucketIsReadyAndALaterOneFencesOlderCoordinators() {
         createUsers(index("by-name", "/name"));
         assertThat(indexes().all()).singleElement().matches(Index::isReady);
@@ -88,8 +120,14 @@ class IndexChangesTest {
         Index unbuilt = byCity();
 
         commit(IndexChanges.progress(unbuilt.withProgress(new KeyHash(2, 0), 5)));
-        assertThat(IndexChanges.progress(unbuilt.withProgress(new KeyHash(1, 0), 3)).on(ring)).isEqualTo(Step.Done.INSTANCE);
-        assertThat(IndexChanges.withBuildsRestarted(ring.buckets()).named("users").indexes().all()).containsExactly(unbuilt);
+        assertThat(IndexChanges.progress(unbuilt.withProgress(new KeyHash(1, 0), 3))
+                        .on(ring))
+                .isEqualTo(Step.Done.INSTANCE);
+        assertThat(IndexChanges.withBuildsRestarted(ring.buckets())
+                        .named("users")
+                        .indexes()
+                        .all())
+                .containsExactly(unbuilt);
 
         commit(IndexChanges.progress(unbuilt.withProgress(null, 9)));
         assertThat(byCity()).isEqualTo(unbuilt.withProgress(null, 9));
@@ -115,6 +153,16 @@ class IndexChangesTest {
     }
 
     @Test
+    void aDiskThatIsGivenUpRebuildsOnlyIfItsLossIsAccepted() {
+        createUsers(BY_CITY);
+        NodeId member = new NodeId(4);
+
+        assertThat(Admissions.vacate(ring, member, false).buckets()).isEqualTo(ring.buckets());
+        assertThat(Admissions.vacate(ring, member, true).buckets().isDropped(byCity().id()))
+                .isTrue();
+    }
+
+    @Test
     void anUpdateOfTheBucketKeepsItsIndexes() {
         createUsers(BY_CITY);
         BucketIndexes before = indexes();
@@ -130,7 +178,8 @@ class IndexChangesTest {
 
         assertThat(refusal(IndexChanges.create("nobody", BY_CITY))).contains("BUCKET_UNKNOWN");
         assertThat(refusal(IndexChanges.create("default", BY_CITY))).contains("only a linearizable bucket");
-        assertThat(refusal(IndexChanges.create("users", index("by-city", "/town")))).contains("with other fields");
+        assertThat(refusal(IndexChanges.create("users", index("by-city", "/town"))))
+                .contains("with other fields");
         assertThat(refusal(IndexChanges.drop("users", "by-age", byCity().id()))).contains("INDEX_UNKNOWN");
         assertThat(refusal(buckets.create(linearizable("users", List.of(index("by-age", "/age"))), false)))
                 .contains("exists without these indexes");
@@ -138,15 +187,21 @@ class IndexChangesTest {
 
     @Test
     void aClusterOfTheFormerLevelGetsNoIndex() {
-        ring = Changes.upgraded(PlanWorld.ofFiles(4, 1, 2), PlanWorld.BUCKETS).amend().level(Feature.INDEXES.level() - 1).build();
+        ring = PlanWorld.ofFiles(4, 1, 2)
+                .edit()
+                .buckets(BucketCatalog.NONE.or(PlanWorld.BUCKETS))
+                .build();
         createUsers();
 
         assertThat(refusal(IndexChanges.create("users", BY_CITY))).contains("need level 12", "has 11");
-        assertThat(refusal(buckets.create(linearizable("other", List.of(BY_CITY)), false))).contains("need level 12");
+        assertThat(refusal(buckets.create(linearizable("other", List.of(BY_CITY)), false)))
+                .contains("need level 12");
     }
 
     private static List<Index> mostIndexes(String path) {
-        return IntStream.range(0, BucketIndexes.MAX_INDEXES).mapToObj(number -> index("i" + number, path)).toList();
+        return IntStream.range(0, BucketIndexes.MAX_INDEXES)
+                .mapToObj(number -> index("i" + number, path))
+                .toList();
     }
 
     /** Creates buckets with these indexes until one is refused, and returns why. */
