@@ -17,17 +17,16 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** The indexes of {@link FakeBuckets}. A build takes a step whenever the buckets are listed. */
 final class FakeIndexes {
     /** The next steps of builds. */
-    final Queue<UnaryOperator<Index.Builder>> steps = new ConcurrentLinkedQueue<>();
+    final Queue<Consumer<Index.Builder>> steps = new ConcurrentLinkedQueue<>();
 
     /** The step after those. */
-    volatile UnaryOperator<Index.Builder> lastStep =
-            index -> index.setReady(true).clearBuildObstacle();
+    volatile Consumer<Index.Builder> lastStep = index -> index.setReady(true).clearBuildObstacle();
 
     /** The answers to the next queries. */
     final Queue<Supplier<QueryIndexResponse>> pages = new ConcurrentLinkedQueue<>();
@@ -56,7 +55,7 @@ final class FakeIndexes {
             next.getIndexesBuilderList().stream()
                     .filter(index -> !index.getReady())
                     .forEach(index ->
-                            Objects.requireNonNullElse(steps.poll(), lastStep).apply(index));
+                            Objects.requireNonNullElse(steps.poll(), lastStep).accept(index));
             return next.build();
         });
     }

@@ -69,7 +69,7 @@ class IndexCommandsTest {
 
     @Test
     void createWaitsThroughAnObstacleAndNamesTheSkippedKeys() {
-        node.indexes.steps.add(index -> index);
+        node.indexes.steps.add(index -> {});
         node.indexes.steps.add(index ->
                 index.setBuiltPercent(40).setBuildObstacle("it waits for [n3]").setSkippedKeys(1200));
 
@@ -109,7 +109,7 @@ class IndexCommandsTest {
                     node.buckets.get("users").toBuilder()
                             .addIndexes(Index.newBuilder().setName("by-city").setId(101))
                             .build());
-            late.indexes.steps.addAll(Collections.nCopies(4, index -> index));
+            late.indexes.steps.addAll(Collections.nCopies(4, index -> {}));
             node.collection = GetClusterResponse.newBuilder()
                     .addMembers(
                             Member.newBuilder().setId("n2").setReachable(true).setAdminAddress(late.endpoint()))
@@ -125,11 +125,8 @@ class IndexCommandsTest {
     @Test
     void anInterruptSaysThatTheBuildGoesOn() {
         Thread command = Thread.currentThread();
-        node.indexes.steps.add(index -> {
-            command.interrupt();
-            return index;
-        });
-        node.indexes.lastStep = index -> index;
+        node.indexes.steps.add(index -> command.interrupt());
+        node.indexes.lastStep = index -> {};
 
         Run interrupted = kvctl(CREATE);
 
@@ -139,7 +136,7 @@ class IndexCommandsTest {
 
     @Test
     void aDropEndsTheWait() {
-        node.indexes.steps.add(index -> index);
+        node.indexes.steps.add(index -> {});
         node.indexes.steps.add(index -> index.setName("another"));
 
         Run ended = kvctl(CREATE);
