@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each test runs for a restore and for a copy, from one cluster into another. */
+/** Restores and copies from one cluster into another. */
 class CarriedIndexesTest {
     enum Way {
         RESTORE,
