@@ -99,7 +99,7 @@ export class Index<T> {
     const key = Buffer.concat(parts).subarray(0, MAX_ROUTING_BYTES);
     const { reverse, limit, keysOnly, pageSize, timeout, signal } = options;
     const after = this.tokenIn(options.cursor ?? '');
-    const paging = { after, reverse, limit, keysOnly, pageSize, timeout, signal, splitsKeys: true };
+    const paging = { after, reverse, limit, keysOnly, pageSize, timeout, signal, splitsKeys: true, ofIndex: true };
     return () =>
       new Query(
         store,

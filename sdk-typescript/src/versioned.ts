@@ -159,7 +159,7 @@ export class Versioned<T> {
     return fields;
   }
 
-  private fields(): EntryJson {
+  protected fields(): EntryJson {
     const { codec, stored } = this;
     const fields = this.keyFields();
     if (stored.length > 1 && !isMerged(codec) && !codec.resolve) fields.siblings = this.siblings.map(forJson);
@@ -197,6 +197,17 @@ export class Versioned<T> {
   private requireValues(): void {
     if (this.keysOnly)
       throw invalidRequest('a scan or query with keysOnly has no values; omit it, or read the key', this.key);
+  }
+}
+
+/**
+ * An entry of an index. Like that of a partition key, it has no other properties in JSON than its fields.
+ *
+ * @internal
+ */
+export class IndexEntry<T> extends Versioned<T> {
+  override toJSON(): EntryJson {
+    return this.fields();
   }
 }
 

@@ -53,7 +53,9 @@ void test('the cursor of an index leads to the next page, and the last page has 
   const first = await index.page('Oslo', { limit: 2 });
   const last = await index.page('Oslo', { limit: 2, cursor: first.cursor });
 
-  assert.deepEqual([first.entries.length, last.entries.length, last.cursor], [2, 1, undefined]);
+  assert.equal(first.entries.length, 2);
+  assert.deepEqual(Object.keys(last.entries[0]!.toJSON()), ['key', 'value', 'version']);
+  assert.equal(last.cursor, undefined);
   assert.equal(String(node.queries[2]?.pageToken), 't2');
 });
 

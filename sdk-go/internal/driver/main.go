@@ -61,7 +61,7 @@ func perform(s step) (result, error) {
 	case "rotateToken":
 		return result{}, c.RotateToken(s.Token)
 	case "page":
-		if s.Partition == nil {
+		if s.Partition == nil && s.Index == nil {
 			return c.nextPage(s)
 		}
 	case "heard":

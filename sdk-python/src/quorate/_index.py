@@ -89,9 +89,9 @@ class AsyncIndex[T]:
     async def count(self, *equal: Operand, **options: Unpack[IndexRange]) -> int:
         """Has the nodes count the keys."""
         _check_names("count", options, IndexRange.__optional_keys__)
-        return await self._pages(equal, IndexOptions(**options), None)().count()
+        return await self._pages(equal, options, None)().count()
 
-    def _pages(self, equal: Sequence[Operand], options: IndexOptions, limit: int | None, token: bytes = b"") -> Callable[[], QueryPages[T]]:
+    def _pages(self, equal: Sequence[Operand], options: IndexRange, limit: int | None, token: bytes = b"") -> Callable[[], QueryPages[T]]:
         request = index_request(self._bucket, self.name, self._codec, equal, options)
         if token:
             request.page_token = token

@@ -4,7 +4,7 @@ import base64
 from collections.abc import Sequence
 from contextlib import suppress
 from decimal import Decimal
-from typing import Any, TypedDict
+from typing import Any, TypedDict, cast
 
 from . import _messages as pb
 from ._codecs import Codec, Merged, encode
@@ -55,8 +55,8 @@ class IndexOptions(IndexRange, total=False):
     page_size: int | None
 
 
-def index_request[T](
-    bucket: str, index: str, codec: Codec[T] | Merged[T], equal: Sequence[Operand], options: IndexOptions
+def index_request(
+    bucket: str, index: str, codec: Codec[Any] | Merged[Any], equal: Sequence[Operand], options: IndexRange
 ) -> pb.QueryIndexRequest:
     """Returns the request for the first page."""
     request = pb.QueryIndexRequest(bucket=bucket, index=index, equal=[_encode("an operand", each) for each in equal], limit=MAX_PAGE_SIZE)
@@ -75,7 +75,7 @@ def index_request[T](
                 raise TypeError(f"prefix must be a string or bytes, not {type(value).__name__}")
             case "page_size":
                 check_count(name, value)
-                request.limit = options["page_size"] or MAX_PAGE_SIZE
+                request.limit = cast(int, value)
             case "after":
                 request.after.key, request.after.value = _position(codec, value)
     return request
@@ -115,7 +115,7 @@ def _encode(what: str, operand: object) -> bytes:
     raise TypeError(f"{what} must be a string, bytes, a bool, an int, a float or a Decimal, not {type(operand).__name__}")
 
 
-def _position[T](codec: Codec[T] | Merged[T], after: object) -> tuple[bytes, bytes]:
+def _position(codec: Codec[Any] | Merged[Any], after: object) -> tuple[bytes, bytes]:
     match after:
         case Versioned() if after.found:
             return after.key_bytes, after._stored_value()  # noqa: SLF001

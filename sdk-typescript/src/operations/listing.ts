@@ -7,7 +7,7 @@ import { warnOfWriteOptions } from '../options.js';
 import { splitKey } from '../partition-keys.js';
 import { KEYS_ONLY_CONTEXT } from '../protocol.js';
 import type { Scope } from '../scope.js';
-import { Versioned } from '../versioned.js';
+import { IndexEntry, Versioned } from '../versioned.js';
 import { warnOnce } from '../warnings.js';
 
 export function checkListing(calls: 'scans' | 'queries', scope: Scope): void {
@@ -21,12 +21,13 @@ export function checkListing(calls: 'scans' | 'queries', scope: Scope): void {
 export function listed<T>(
   codec: AnyCodec<T>,
   { key, siblings, context, partial }: ScanResponse_Entry,
-  { keysOnly }: { keysOnly?: boolean },
+  { keysOnly, ofIndex }: { keysOnly?: boolean; ofIndex?: boolean },
   separator: number | undefined,
 ): Versioned<T> {
   const keyBytes = Buffer.from(key);
   const seen = keysOnly ? Buffer.from(KEYS_ONLY_CONTEXT) : context;
-  const entry = new Versioned(codec, keyBytes.toString(), siblings, seen, partial, { keyBytes, keysOnly });
+  const Entry = ofIndex ? IndexEntry : Versioned;
+  const entry = new Entry(codec, keyBytes.toString(), siblings, seen, partial, { keyBytes, keysOnly });
   return separator === undefined ? entry : Object.assign(entry, splitKey(keyBytes, separator));
 }
 

@@ -38,7 +38,7 @@ export class Query<T> {
     private readonly store: Store,
     private readonly scope: Scope,
     private readonly codec: AnyCodec<T>,
-    private readonly options: QueryOptions<Key> & { readonly splitsKeys?: boolean },
+    private readonly options: QueryOptions<Key> & { readonly splitsKeys?: boolean; readonly ofIndex?: boolean },
     private readonly fetchPage: Store['queryPage'] = (scope, page) => store.queryPage(scope, page),
   ) {
     checkListing('queries', scope);
