@@ -49,7 +49,8 @@ final class RecipesIT {
                     Sdk.REPOSITORY.resolve("integration-tests/src/test/python/" + tests + ".py"),
                     shop.resolve(tests + ".py"));
 
-            return Sdk.succeed("venv/bin/python -m unittest " + tests, work, shop).said();
+            return Sdk.succeed("venv/bin/python -m unittest " + tests, work, shop)
+                    .said();
         }
     }
 }

@@ -105,7 +105,12 @@ final class SessionsExampleIT {
             // A worker connects at its first request.
             cluster.createBucket("sessions", "--type", "latest");
             cluster.createBucket("carts", "--type", "set");
-            cluster.createBucket("orders", "--type", "linearizable", "--index=by-customer partition=customer sort=placed:number", "--index=by-status partition=status sort=placed:number");
+            cluster.createBucket(
+                    "orders",
+                    "--type",
+                    "linearizable",
+                    "--index=by-customer partition=customer sort=placed:number",
+                    "--index=by-status partition=status sort=placed:number");
             try {
                 List<Shopper> sessions = shopThroughACrash(cluster, shop);
 
