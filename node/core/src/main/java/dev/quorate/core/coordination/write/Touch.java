@@ -12,7 +12,6 @@ import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
@@ -86,7 +85,7 @@ public final class Touch implements WriteFanOut.QuorumListener {
             finish(Result.of(answer));
             return;
         }
-        if (bucket.type() == BucketType.SET) {
+        if (local.keyspace().isSet(command.key())) {
             firstExpirySeconds = local.lifetimes().shown(object).stream()
                     .mapToInt(Sibling::expirySeconds)
                     .reduce(Sibling.NO_EXPIRY, Math::min);
