@@ -86,9 +86,12 @@ final class EntryReplication {
         }
 
         void begin(Duration timeout) {
+            long stamp = local.records().stampOf(hash);
             side.replicate(merge, hash, reply -> heard(node.self(), reply));
             // The merge may wait for the disk, and a second update of the key runs after it.
-            if (!over && !local.records().update(merge.key(), hash, merged -> askOthers(timeout))) {
+            if (over || stamp != local.records().stampOf(hash)) {
+                askOthers(timeout);
+            } else if (!local.records().update(merge.key(), hash, merged -> askOthers(timeout))) {
                 end(PeerReply.Refused.OVERLOADED);
             }
         }
