@@ -52,7 +52,11 @@ public final class KeyHotCommand extends KvctlCommand {
     /** Per second. */
     private record Rate(Entry entry, double gets, double writes, double queries) {
         Rate plus(Rate other) {
-            return new Rate(entry.getExampleKey().isEmpty() ? other.entry : entry, gets + other.gets, writes + other.writes, queries + other.queries);
+            return new Rate(
+                    entry.getExampleKey().isEmpty() ? other.entry : entry,
+                    gets + other.gets,
+                    writes + other.writes,
+                    queries + other.queries);
         }
 
         double all() {
@@ -87,9 +91,7 @@ public final class KeyHotCommand extends KvctlCommand {
                     "keys",
                     Json.array(keys, rate -> json(new Key(rate.entry.getKey()).json(rate.entry.getBucket()), rate)));
             json.add("slots", Json.array(slots, rate -> json(new JsonObject(), rate)));
-            json.add(
-                    "groups",
-                    Json.array(groups, KeyHotCommand::groupJson));
+            json.add("groups", Json.array(groups, KeyHotCommand::groupJson));
             json.add("largeGroups", Json.array(large, KeyHotCommand::json));
             json.add("silent", Json.array(silent, node -> Json.problem(node.node(), node.problem())));
             printJson(json);
@@ -131,7 +133,8 @@ public final class KeyHotCommand extends KvctlCommand {
         return reports.stream()
                 .flatMap(report -> report.getLargeGroupsList().stream())
                 .sorted(Comparator.comparingLong(LargeGroup::getRecords).reversed())
-                .filter(group -> listed.add(group.toBuilder().clearRecords().clearExampleKey().build()))
+                .filter(group -> listed.add(
+                        group.toBuilder().clearRecords().clearExampleKey().build()))
                 .limit(limit)
                 .toList();
     }
@@ -197,7 +200,10 @@ public final class KeyHotCommand extends KvctlCommand {
         if (index.isEmpty()) {
             return ValueText.cell(prefix);
         }
-        return "index " + index + (exampleKey.isEmpty() ? ", " + ValueText.cell(prefix) : ", with the key " + ValueText.cell(exampleKey));
+        return "index " + index
+                + (exampleKey.isEmpty()
+                        ? ", " + ValueText.cell(prefix)
+                        : ", with the key " + ValueText.cell(exampleKey));
     }
 
     private static JsonObject groupJson(Rate rate) {

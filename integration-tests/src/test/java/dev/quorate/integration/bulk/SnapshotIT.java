@@ -1,9 +1,7 @@
 package dev.quorate.integration.bulk;
 
-import dev.quorate.integration.load.Budget;
-import dev.quorate.integration.load.IndexWriters;
-import static dev.quorate.integration.load.IndexWriters.BY_TOWN;
 import static dev.quorate.integration.load.IndexWriters.BY_CITY;
+import static dev.quorate.integration.load.IndexWriters.BY_TOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +13,8 @@ import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.Polls;
+import dev.quorate.integration.load.Budget;
+import dev.quorate.integration.load.IndexWriters;
 import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.InProcessKvctl;
@@ -116,7 +116,9 @@ final class SnapshotIT {
 
             restore(living, restored);
             startWithSeedsOf(living, restored);
-            try (QuorateClient copy = living.authorize(Starvation.patientClient().seeds(restored.seeds())).build()) {
+            try (QuorateClient copy = living.authorize(
+                            Starvation.patientClient().seeds(restored.seeds()))
+                    .build()) {
                 assertThat(IndexWriters.assertListsTheBucket(copy, BY_TOWN)).isPositive();
                 BY_CITY.awaitReady(restored, Patience.LIMIT);
                 assertThat(IndexWriters.assertListsTheBucket(copy, BY_CITY)).isGreaterThan(INDEXED_KEYS / 2);

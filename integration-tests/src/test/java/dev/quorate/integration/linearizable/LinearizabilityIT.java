@@ -1,10 +1,8 @@
 package dev.quorate.integration.linearizable;
 
-import dev.quorate.sdk.QuorateClient;
-import dev.quorate.integration.load.IndexWriters;
-import static dev.quorate.integration.load.IndexWriters.BY_TOWN;
-import static dev.quorate.integration.load.IndexWriters.BY_CITY;
 import static dev.quorate.integration.cluster.Polls.sparingly;
+import static dev.quorate.integration.load.IndexWriters.BY_CITY;
+import static dev.quorate.integration.load.IndexWriters.BY_TOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,8 +15,10 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.load.IndexWriters;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.admin.v1.StagedChange;
+import dev.quorate.sdk.QuorateClient;
 import dev.quorate.testing.Patience;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -177,8 +177,9 @@ final class LinearizabilityIT {
         regainSpeed();
         cluster.administer(BY_CITY.createCommand());
         long beganNanos = System.nanoTime();
-        sparingly("all nodes know the index").until(() -> cluster.nodes().stream()
-                .allMatch(node -> node.logText().contains("index " + BY_CITY.name() + " of bucket")));
+        sparingly("all nodes know the index")
+                .until(() -> cluster.nodes().stream()
+                        .allMatch(node -> node.logText().contains("index " + BY_CITY.name() + " of bucket")));
         writers.check(BY_CITY, /* mayBeUnready= */ true);
         for (Faults fault : List.<Faults>of(
                 () -> kill(false), this::pause, this::partition, () -> kill(true), this::joinReplaceAndLeave)) {
@@ -188,7 +189,8 @@ final class LinearizabilityIT {
                 cluster.administer("index", "rebuild", BY_CITY.name(), "-b", IndexWriters.BUCKET, "--yes", "--no-wait");
                 beganNanos = System.nanoTime();
             }
-            System.out.println("LinearizabilityIT: the build is at " + BY_CITY.state(cluster).getBuiltPercent() + " %");
+            System.out.println("LinearizabilityIT: the build is at "
+                    + BY_CITY.state(cluster).getBuiltPercent() + " %");
             fault.cause();
         }
         clients.pace(MOVING_RATE);
@@ -426,6 +428,7 @@ final class LinearizabilityIT {
 
     /** Also gives the clients the nodes that have joined. */
     private long answered() throws IOException {
-        return clients.answered(cluster.nodes().stream().map(ClusterNode::clientAddress).toList());
+        return clients.answered(
+                cluster.nodes().stream().map(ClusterNode::clientAddress).toList());
     }
 }

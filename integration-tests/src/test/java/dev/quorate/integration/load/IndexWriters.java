@@ -33,7 +33,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that move keys from city to city, or delete them. After each acknowledgement, the writer demands that the indexes list its key under the new city
@@ -56,7 +55,11 @@ public final class IndexWriters implements AutoCloseable {
 
     /** Beside those of a busy machine. */
     private static final Set<Reason> OF_FAULTS = EnumSet.of(
-            Reason.NODE_DRAINING, Reason.NODE_STARTING, Reason.CONNECT_FAILED, Reason.CONNECTION_LOST, Reason.OUTCOME_UNKNOWN);
+            Reason.NODE_DRAINING,
+            Reason.NODE_STARTING,
+            Reason.CONNECT_FAILED,
+            Reason.CONNECTION_LOST,
+            Reason.OUTCOME_UNKNOWN);
 
     /** Its partition is that field, which has a city, and its sort field is the number of the key. */
     public record CityIndex(String name, String field) {
@@ -66,7 +69,9 @@ public final class IndexWriters implements AutoCloseable {
         }
 
         public String[] createCommand() {
-            return new String[] {"index", "create", name, "-b", BUCKET, "--partition", field, "--sort", "rank:number", "--no-wait"};
+            return new String[] {
+                "index", "create", name, "-b", BUCKET, "--partition", field, "--sort", "rank:number", "--no-wait"
+            };
         }
 
         /** As the first node lists it. */
@@ -85,10 +90,13 @@ public final class IndexWriters implements AutoCloseable {
 
         /** Until all nodes have the ring in which it is ready. */
         public void awaitReady(Cluster cluster, Duration patience) {
-            Polls.sparingly(name + " is ready").atMost(patience).until(() -> state(cluster).getReady());
+            Polls.sparingly(name + " is ready")
+                    .atMost(patience)
+                    .until(() -> state(cluster).getReady());
             long epoch = cluster.node(1).cluster().getEpoch();
             Polls.sparingly("all nodes know that " + name + " is ready")
-                    .until(() -> cluster.nodes().stream().allMatch(node -> node.cluster().getEpoch() >= epoch));
+                    .until(() -> cluster.nodes().stream()
+                            .allMatch(node -> node.cluster().getEpoch() >= epoch));
         }
     }
 
@@ -127,7 +135,8 @@ public final class IndexWriters implements AutoCloseable {
 
     public static void fill(QuorateClient client, int keys) {
         Bucket<String> users = client.bucket(BUCKET, Codec.utf8());
-        Starvation.outlastEach(keys, key -> users.putAsync(key.toString().getBytes(StandardCharsets.UTF_8), filledValue(key)));
+        Starvation.outlastEach(
+                keys, key -> users.putAsync(key.toString().getBytes(StandardCharsets.UTF_8), filledValue(key)));
     }
 
     private static String filledValue(int key) {
@@ -181,7 +190,9 @@ public final class IndexWriters implements AutoCloseable {
             Map<Integer, String> stored = contents(patient);
             for (int key = 0; key < keyRange(); key++) {
                 if (!uncertain.contains(key)) {
-                    assertThat(stored.getOrDefault(key, DELETED)).as("key %d", key).isEqualTo(valueOf(key));
+                    assertThat(stored.getOrDefault(key, DELETED))
+                            .as("key %d", key)
+                            .isEqualTo(valueOf(key));
                 }
             }
             assertLists(patient, index, stored, uncertain);
@@ -203,17 +214,23 @@ public final class IndexWriters implements AutoCloseable {
         return stored;
     }
 
-    private static int assertLists(QuorateClient patient, CityIndex index, Map<Integer, String> stored, Set<Integer> ignored) {
-        stored.entrySet().removeIf(key -> ignored.contains(key.getKey()) || !key.getValue().contains(index.field));
+    private static int assertLists(
+            QuorateClient patient, CityIndex index, Map<Integer, String> stored, Set<Integer> ignored) {
+        stored.entrySet()
+                .removeIf(
+                        key -> ignored.contains(key.getKey()) || !key.getValue().contains(index.field));
         int keys = stored.size();
         for (int city = 0; city < CITIES; city++) {
             int previous = -1;
-            for (ScanEntry<String> entry : patient.bucket(BUCKET, Codec.utf8()).index(index.name).query(city(city))) {
+            for (ScanEntry<String> entry :
+                    patient.bucket(BUCKET, Codec.utf8()).index(index.name).query(city(city))) {
                 int key = Integer.parseInt(entry.key());
                 assertThat(key).as("the next key of %s", index.name).isGreaterThan(previous);
                 assertThat(cityOf(entry.value())).as("the city of key %d", key).isEqualTo(city(city));
                 if (!ignored.contains(key)) {
-                    assertThat(entry.value()).as("key %d in %s", key, index.name).isEqualTo(stored.remove(key));
+                    assertThat(entry.value())
+                            .as("key %d in %s", key, index.name)
+                            .isEqualTo(stored.remove(key));
                 }
                 previous = key;
             }
@@ -292,7 +309,8 @@ public final class IndexWriters implements AutoCloseable {
                 if (!value.equals(DELETED)) {
                     expect(index, cityOf(value), List.of(value));
                 }
-                if (!before.equals(DELETED) && (value.equals(DELETED) || !cityOf(before).equals(cityOf(value)))) {
+                if (!before.equals(DELETED)
+                        && (value.equals(DELETED) || !cityOf(before).equals(cityOf(value)))) {
                     expect(index, cityOf(before), List.of());
                 }
             }
@@ -319,7 +337,9 @@ public final class IndexWriters implements AutoCloseable {
             for (int tries = 0; tries < MAX_QUERY_TRIES; tries++) {
                 calls++;
                 try {
-                    assertThat(users.index(checked.index.name).query(city, onlyTheKey).stream().map(ScanEntry::value).toList())
+                    assertThat(users.index(checked.index.name).query(city, onlyTheKey).stream()
+                                    .map(ScanEntry::value)
+                                    .toList())
                             .as("key %d under %s in %s", key, city, checked.index.name)
                             .isEqualTo(values);
                     answered.incrementAndGet();

@@ -1,19 +1,18 @@
 package dev.quorate.integration.sdk;
 
-import dev.quorate.integration.process.StalledPeers;
-import dev.quorate.integration.process.InProcessKvctl;
-import dev.quorate.integration.cluster.Polls;
-import java.util.Map;
 import static dev.quorate.integration.load.IndexWriters.BY_CITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.cluster.Polls;
 import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.IndexWriters;
 import dev.quorate.integration.process.FormerRelease;
+import dev.quorate.integration.process.InProcessKvctl;
 import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.process.StalledPeers;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Index;
 import dev.quorate.sdk.QuorateClient;
@@ -21,6 +20,7 @@ import dev.quorate.testing.Patience;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,13 +38,18 @@ final class IndexUpgradeIT {
 
     @Test
     void anUpgradedClusterIndexesItsOldKeysAndTheWritesOfOldSdks(@TempDir Path folder) throws Exception {
-        SdkDrivers formerSdks = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("sdks")).allSdks();
+        SdkDrivers formerSdks = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("sdks"))
+                .allSdks();
         try (ConformanceCluster nodes = new ConformanceCluster()) {
             nodes.startRelease(folder.resolve("nodes"), FormerRelease.PREVIOUS.classPath());
             Cluster cluster = nodes.cluster();
             ConformanceCluster.administer(cluster, "bucket create " + IndexWriters.BUCKET + " --type linearizable");
             Polls.sparingly("all nodes know the bucket")
-                    .until(() -> cluster.nodes().stream().map(node -> node.cluster().getEpoch()).distinct().count() == 1);
+                    .until(() -> cluster.nodes().stream()
+                                    .map(node -> node.cluster().getEpoch())
+                                    .distinct()
+                                    .count()
+                            == 1);
             try (QuorateClient client = cluster.client()) {
                 IndexWriters.fill(client, KEYS);
                 upgradeAndIndex(cluster, client);
@@ -60,7 +65,8 @@ final class IndexUpgradeIT {
                 try (SdkDrivers.Running running = formerSdks.start()) {
                     assertThat(nodes.run(writes, running.byName())).isEmpty();
 
-                    Index<String> byCity = client.bucket(IndexWriters.BUCKET, Codec.utf8()).index(BY_CITY.name());
+                    Index<String> byCity =
+                            client.bucket(IndexWriters.BUCKET, Codec.utf8()).index(BY_CITY.name());
                     int sdks = running.byName().size();
                     assertThat(listed(byCity, "Oslo")).isEqualTo(Collections.nCopies(sdks, "stays " + ARRIVED));
                     assertThat(listed(byCity, "Bergen")).isEqualTo(Collections.nCopies(sdks, "moves " + MOVED));
@@ -93,7 +99,8 @@ final class IndexUpgradeIT {
     private static void assertRefusesAnIndex(Cluster cluster) {
         Map<String, String> environment =
                 Map.of("KVCTL_ENDPOINTS", cluster.seeds(List.of(1)), "KVCTL_TIMEOUT", Patience.LIMIT.toSeconds() + "s");
-        Programs.Ended refused = StalledPeers.outlast(() -> InProcessKvctl.run(cluster.node(1).folder(), environment, BY_CITY.createCommand()));
+        Programs.Ended refused = StalledPeers.outlast(
+                () -> InProcessKvctl.run(cluster.node(1).folder(), environment, BY_CITY.createCommand()));
         assertThat(refused.exitCode()).as("%s", refused).isNotZero();
         assertThat(refused.err()).contains("level 12", "kvctl cluster upgrade");
     }

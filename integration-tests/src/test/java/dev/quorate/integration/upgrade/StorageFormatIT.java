@@ -1,6 +1,5 @@
 package dev.quorate.integration.upgrade;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -295,7 +295,9 @@ final class StorageFormatIT {
 
     private List<String> listedBy(String... indexAndValues) {
         Stream<String> command = Stream.of("index", "query", "--keys-only", "--bucket", "users");
-        return kvctl(Stream.concat(command, Stream.of(indexAndValues)).toArray(String[]::new)).lines().toList();
+        return kvctl(Stream.concat(command, Stream.of(indexAndValues)).toArray(String[]::new))
+                .lines()
+                .toList();
     }
 
     static void unpack(String format, Path into) throws IOException, InterruptedException {

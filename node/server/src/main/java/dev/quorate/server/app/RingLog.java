@@ -1,19 +1,19 @@
 package dev.quorate.server.app;
 
-import dev.quorate.core.ring.Index;
-import java.util.ArrayList;
-import java.util.TreeMap;
-import java.util.Map;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Index;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.server.grpc.Comeback;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +97,9 @@ final class RingLog {
     private static Map<String, Index> indexesOf(BucketCatalog catalog) {
         Map<String, Index> all = new TreeMap<>();
         for (Bucket bucket : catalog.buckets()) {
-            bucket.indexes().all().forEach(index -> all.put("index " + index.name() + " of bucket " + bucket.name(), index));
+            bucket.indexes()
+                    .all()
+                    .forEach(index -> all.put("index " + index.name() + " of bucket " + bucket.name(), index));
         }
         return all;
     }

@@ -1,6 +1,5 @@
 package dev.quorate.server.app;
 
-import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.SingleNodeFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +43,7 @@ import dev.quorate.proto.kv.v1.PauseTransactionsRequest;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.Topology;
@@ -389,7 +389,11 @@ class AccessTest {
                 .isEqualTo(read.replace(SERVED, "WRONG_BUCKET_TYPE"));
         assertThat(outcome(() -> kv.query(query.setPrefix(utf8("eu/")).build())))
                 .isEqualTo(whole.replace(SERVED, "WRONG_BUCKET_TYPE"));
-        assertThat(outcome(() -> kv.queryIndex(QueryIndexRequest.newBuilder().setBucket("carts").setIndex("by-city").addEqual(utf8("eu-")).build())))
+        assertThat(outcome(() -> kv.queryIndex(QueryIndexRequest.newBuilder()
+                        .setBucket("carts")
+                        .setIndex("by-city")
+                        .addEqual(utf8("eu-"))
+                        .build())))
                 .isEqualTo(whole.replace(SERVED, "WRONG_BUCKET_TYPE"));
         assertThat(outcome(() -> kv.scan(scan.toBuilder().setPrefix(utf8("eu")).build())))
                 .isEqualTo(whole);

@@ -3,6 +3,7 @@ package dev.quorate.server.app;
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.app.LocalNodes.outlast;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.BucketSettings;
@@ -35,10 +36,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** The calls of indexes at one node. */
@@ -75,13 +76,17 @@ class IndexCallTest extends SingleNodeFixture {
     }
 
     static QueryIndexRequest.Builder query(String bucket, String city) {
-        return QueryIndexRequest.newBuilder().setBucket(bucket).setIndex("by-city").addEqual(utf8(city));
+        return QueryIndexRequest.newBuilder()
+                .setBucket(bucket)
+                .setIndex("by-city")
+                .addEqual(utf8(city));
     }
 
     static List<String> keysOf(KvServiceGrpc.KvServiceBlockingStub kv, QueryIndexRequest.Builder request) {
         List<String> keys = new ArrayList<>();
         do {
-            QueryIndexResponse page = outlast(() -> kv.withDeadlineAfter(Patience.LIMIT).queryIndex(request.build()));
+            QueryIndexResponse page =
+                    outlast(() -> kv.withDeadlineAfter(Patience.LIMIT).queryIndex(request.build()));
             page.getEntriesList().forEach(entry -> keys.add(entry.getKey().toStringUtf8()));
             request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());
@@ -96,15 +101,22 @@ class IndexCallTest extends SingleNodeFixture {
     }
 
     private Bucket create(Bucket.Builder bucket) {
-        return buckets.createBucket(CreateBucketRequest.newBuilder().setBucket(bucket).build()).getBucket();
+        return buckets.createBucket(
+                        CreateBucketRequest.newBuilder().setBucket(bucket).build())
+                .getBucket();
     }
 
     private Index createIndex(String bucket, Index.Builder index) {
-        return buckets.createIndex(CreateIndexRequest.newBuilder().setBucket(bucket).setIndex(index).build()).getIndex();
+        return buckets.createIndex(CreateIndexRequest.newBuilder()
+                        .setBucket(bucket)
+                        .setIndex(index)
+                        .build())
+                .getIndex();
     }
 
     private void write(String bucket, String key, String value) {
-        outlast(() -> kv.withDeadlineAfter(Patience.LIMIT).put(put(key, value).setBucket(bucket).build()));
+        outlast(() -> kv.withDeadlineAfter(Patience.LIMIT)
+                .put(put(key, value).setBucket(bucket).build()));
     }
 
     private static void assertRefused(Runnable call, Status.Code code, String reason, String words) {
@@ -121,18 +133,39 @@ class IndexCallTest extends SingleNodeFixture {
     @Test
     void eachFieldOfARequestReachesTheQuery() {
         assertThat(keysOf(kv, query("users", "Oslo").setLimit(2))).containsExactly("u30", "u31", "u32", "u33", "u34");
-        QueryIndexRequest range = query("users", "Oslo").setStart(utf8("31")).setEnd(utf8("33")).build();
+        QueryIndexRequest range =
+                query("users", "Oslo").setStart(utf8("31")).setEnd(utf8("33")).build();
         assertThat(keysOf(kv, range.toBuilder())).containsExactly("u31", "u32");
-        assertThat(keysOf(nodes.kvInSingleFrames(1), range.toBuilder().setStartExclusive(true).setEndInclusive(true).setReverse(true)))
+        assertThat(keysOf(
+                        nodes.kvInSingleFrames(1),
+                        range.toBuilder()
+                                .setStartExclusive(true)
+                                .setEndInclusive(true)
+                                .setReverse(true)))
                 .containsExactly("u33", "u32");
-        assertThat(keysOf(kv, query("users", "Oslo").setAfter(QueryIndexRequest.Position.newBuilder().setKey(utf8("u33")).setValue(utf8(user("Oslo", 33))))))
+        assertThat(keysOf(
+                        kv,
+                        query("users", "Oslo")
+                                .setAfter(QueryIndexRequest.Position.newBuilder()
+                                        .setKey(utf8("u33"))
+                                        .setValue(utf8(user("Oslo", 33))))))
                 .containsExactly("u34");
-        assertThat(kv.queryIndex(range.toBuilder().setCountOnly(true).build()).getCount()).isEqualTo(2);
-        assertThat(kv.queryIndex(query("users", "Bergen").build()).getEntries(0).getSiblings(0).getValue())
+        assertThat(kv.queryIndex(range.toBuilder().setCountOnly(true).build()).getCount())
+                .isEqualTo(2);
+        assertThat(kv.queryIndex(query("users", "Bergen").build())
+                        .getEntries(0)
+                        .getSiblings(0)
+                        .getValue())
                 .isEqualTo(utf8(user("Bergen", 32)));
-        assertThat(kv.queryIndex(query("users", "Bergen").setKeysOnly(true).build()).getEntries(0).getSiblingsList())
+        assertThat(kv.queryIndex(query("users", "Bergen").setKeysOnly(true).build())
+                        .getEntries(0)
+                        .getSiblingsList())
                 .allMatch(sibling -> sibling.getValue().isEmpty());
-        assertRefused(() -> kv.queryIndex(query("users", "Oslo").setPrefix(utf8("3")).build()), Status.Code.INVALID_ARGUMENT, "REQUEST_INVALID", "a field of text or bytes");
+        assertRefused(
+                () -> kv.queryIndex(query("users", "Oslo").setPrefix(utf8("3")).build()),
+                Status.Code.INVALID_ARGUMENT,
+                "REQUEST_INVALID",
+                "a field of text or bytes");
     }
 
     @Test
@@ -142,14 +175,19 @@ class IndexCallTest extends SingleNodeFixture {
 
         assertThat(outcome(pipeline, query("users", "Oslo").setLimit(2)).getQueryIndex())
                 .isEqualTo(kv.queryIndex(query("users", "Oslo").setLimit(2).build()));
-        assertThat(outcome(pipeline, query("users", "Oslo").setLimit(129)).getError().getMessage())
+        assertThat(outcome(pipeline, query("users", "Oslo").setLimit(129))
+                        .getError()
+                        .getMessage())
                 .contains("not 129; call QueryIndex for a longer page");
-        assertThat(outcome(pipeline, query("users", "Oslo").setLimit(1).setCountOnly(true)).getError().getMessage())
+        assertThat(outcome(pipeline, query("users", "Oslo").setLimit(1).setCountOnly(true))
+                        .getError()
+                        .getMessage())
                 .contains("call QueryIndex to count");
         pipeline.requests.onCompleted();
     }
 
-    private static PipelineResponse.Outcome outcome(Pipeline pipeline, QueryIndexRequest.Builder query) throws InterruptedException {
+    private static PipelineResponse.Outcome outcome(Pipeline pipeline, QueryIndexRequest.Builder query)
+            throws InterruptedException {
         pipeline.requests.onNext(PipelineRequest.newBuilder()
                 .addOperations(PipelineRequest.Operation.newBuilder().setId(1).setQueryIndex(query))
                 .build());
@@ -164,41 +202,92 @@ class IndexCallTest extends SingleNodeFixture {
     void badInputNamesTheNextStepAndChangesNothing() {
         List<Index> before = indexesOf(buckets, "users");
 
-        assertRefused(() -> kv.queryIndex(query("users", "Oslo").setIndex("by-town").build()), Status.Code.NOT_FOUND, "INDEX_NOT_FOUND", "has no index by-town. It has these indexes: by-city.");
-        assertRefused(() -> buckets.dropIndex(DropIndexRequest.newBuilder().setBucket("users").setName("by-town").build()), Status.Code.NOT_FOUND, "INDEX_NOT_FOUND", "kvctl index ls --bucket users");
-        assertRefused(() -> createIndex("nobody", BY_CITY.toBuilder()), Status.Code.NOT_FOUND, "BUCKET_NOT_FOUND", "kvctl bucket ls");
-        assertRefused(() -> createIndex("careful", BY_CITY.toBuilder()), Status.Code.FAILED_PRECONDITION, "WRONG_BUCKET_TYPE", "kvctl bucket copy");
-        assertRefused(() -> create(Bucket.newBuilder().setName("plain").addIndexes(BY_CITY)), Status.Code.FAILED_PRECONDITION, "WRONG_BUCKET_TYPE", "the type linearizable");
-        assertRefused(() -> createIndex("users", BY_CITY.toBuilder().clearSort()), Status.Code.FAILED_PRECONDITION, "CHANGE_REFUSED", "with other fields");
+        assertRefused(
+                () -> kv.queryIndex(query("users", "Oslo").setIndex("by-town").build()),
+                Status.Code.NOT_FOUND,
+                "INDEX_NOT_FOUND",
+                "has no index by-town. It has these indexes: by-city.");
+        assertRefused(
+                () -> buckets.dropIndex(DropIndexRequest.newBuilder()
+                        .setBucket("users")
+                        .setName("by-town")
+                        .build()),
+                Status.Code.NOT_FOUND,
+                "INDEX_NOT_FOUND",
+                "kvctl index ls --bucket users");
+        assertRefused(
+                () -> createIndex("nobody", BY_CITY.toBuilder()),
+                Status.Code.NOT_FOUND,
+                "BUCKET_NOT_FOUND",
+                "kvctl bucket ls");
+        assertRefused(
+                () -> createIndex("careful", BY_CITY.toBuilder()),
+                Status.Code.FAILED_PRECONDITION,
+                "WRONG_BUCKET_TYPE",
+                "kvctl bucket copy");
+        assertRefused(
+                () -> create(Bucket.newBuilder().setName("plain").addIndexes(BY_CITY)),
+                Status.Code.FAILED_PRECONDITION,
+                "WRONG_BUCKET_TYPE",
+                "the type linearizable");
+        assertRefused(
+                () -> createIndex("users", BY_CITY.toBuilder().clearSort()),
+                Status.Code.FAILED_PRECONDITION,
+                "CHANGE_REFUSED",
+                "with other fields");
         Map.of(
-                        "needs a partition field or a sort field", Index.newBuilder().setName("empty"),
+                        "needs a partition field or a sort field",
+                                Index.newBuilder().setName("empty"),
                         "is not 1 to 64 of", BY_CITY.toBuilder().setName("by city"),
-                        "is no JSON Pointer", BY_CITY.toBuilder().addSort(Index.Field.newBuilder().setPath("name")),
-                        "does not know", BY_CITY.toBuilder().addSort(Index.Field.newBuilder().setPath("/name").setTypeValue(9)))
-                .forEach((words, index) -> assertRefused(() -> createIndex("users", index), Status.Code.INVALID_ARGUMENT, "REQUEST_INVALID", words));
+                        "is no JSON Pointer",
+                                BY_CITY.toBuilder()
+                                        .addSort(Index.Field.newBuilder().setPath("name")),
+                        "does not know",
+                                BY_CITY.toBuilder()
+                                        .addSort(Index.Field.newBuilder()
+                                                .setPath("/name")
+                                                .setTypeValue(9)))
+                .forEach((words, index) -> assertRefused(
+                        () -> createIndex("users", index), Status.Code.INVALID_ARGUMENT, "REQUEST_INVALID", words));
 
         assertThat(indexesOf(buckets, "users")).isEqualTo(before);
     }
 
     @Test
     void aNewBucketTakesOnlyTheDefinitionAndKeepsItThroughAChange() {
-        Index listed = BY_CITY.toBuilder().setId(7).setSkippedKeys(9).setBuiltPercent(40).build();
+        Index listed = BY_CITY.toBuilder()
+                .setId(7)
+                .setSkippedKeys(9)
+                .setBuiltPercent(40)
+                .build();
 
         Index created = create(linearizable("twin").addIndexes(listed)).getIndexes(0);
-        buckets.updateBucket(UpdateBucketRequest.newBuilder().setName("twin").setSettings(BucketSettings.newBuilder().setLocal(true)).build());
+        buckets.updateBucket(UpdateBucketRequest.newBuilder()
+                .setName("twin")
+                .setSettings(BucketSettings.newBuilder().setLocal(true))
+                .build());
 
         assertThat(created.getId()).isNotIn(0, 7);
         assertThat(indexesOf(buckets, "twin"))
-                .containsExactly(BY_CITY.toBuilder().setId(created.getId()).setReady(true).setBuiltPercent(100).build());
+                .containsExactly(BY_CITY.toBuilder()
+                        .setId(created.getId())
+                        .setReady(true)
+                        .setBuiltPercent(100)
+                        .build());
     }
 
     @Test
     void noCallReachesOrListsAnInternalBucket() {
         String internal = "index-" + indexesOf(buckets, "users").get(0).getId();
 
-        assertThat(reason(refusal(() -> kv.scan(ScanRequest.newBuilder().setBucket(internal).build())))).isEqualTo("BUCKET_NOT_FOUND");
-        assertThat(refusal(() -> kv.put(put("a/b", "v").setBucket(internal).build())).getMessage()).containsOnlyOnce("index-");
-        assertThat(buckets.listBuckets(ListBucketsRequest.getDefaultInstance()).toString()).doesNotContain("index-");
+        assertThat(reason(refusal(() ->
+                        kv.scan(ScanRequest.newBuilder().setBucket(internal).build()))))
+                .isEqualTo("BUCKET_NOT_FOUND");
+        assertThat(refusal(() -> kv.put(put("a/b", "v").setBucket(internal).build()))
+                        .getMessage())
+                .containsOnlyOnce("index-");
+        assertThat(buckets.listBuckets(ListBucketsRequest.getDefaultInstance()).toString())
+                .doesNotContain("index-");
         ScanRequest.Builder all = ScanRequest.newBuilder().setAllBuckets(true).setKnowsGroups(true);
         List<String> scanned = new ArrayList<>();
         do {
@@ -221,15 +310,23 @@ class IndexCallTest extends SingleNodeFixture {
         assertThat(indexesOf(buckets, "shops").get(0).getSkippedKeys()).isOne();
         assertThat(keysOf(kv, query("shops", "Oslo"))).containsExactly("s1");
 
-        RebuildIndexRequest rebuild = RebuildIndexRequest.newBuilder().setBucket("shops").setName("by-city").setId(id).build();
+        RebuildIndexRequest rebuild = RebuildIndexRequest.newBuilder()
+                .setBucket("shops")
+                .setName("by-city")
+                .setId(id)
+                .build();
         int nextId = buckets.rebuildIndex(rebuild).getIndex().getId();
         assertThat(nextId).isNotEqualTo(id);
         assertThat(buckets.rebuildIndex(rebuild).getIndex().getId()).isEqualTo(nextId);
         awaitNodes().until(() -> indexesOf(buckets, "shops").get(0).getReady());
         assertThat(keysOf(kv, query("shops", "Oslo"))).containsExactly("s1");
 
-        buckets.dropIndex(DropIndexRequest.newBuilder().setBucket("shops").setName("by-city").build());
-        assertThat(reason(refusal(() -> kv.queryIndex(query("shops", "Oslo").build())))).isEqualTo("INDEX_NOT_FOUND");
+        buckets.dropIndex(DropIndexRequest.newBuilder()
+                .setBucket("shops")
+                .setName("by-city")
+                .build());
+        assertThat(reason(refusal(() -> kv.queryIndex(query("shops", "Oslo").build()))))
+                .isEqualTo("INDEX_NOT_FOUND");
     }
 
     @Test
@@ -259,10 +356,13 @@ class IndexCallTest extends SingleNodeFixture {
         for (int first = 0; first < 1000; first += IN_FLIGHT) {
             MultiWriteRequest.Builder writes = MultiWriteRequest.newBuilder();
             for (int key = first; key < first + IN_FLIGHT; key++) {
-                writes.addWritesBuilder().setPut(put("k" + key, user("Oslo", key)).setBucket("large"));
+                writes.addWritesBuilder()
+                        .setPut(put("k" + key, user("Oslo", key)).setBucket("large"));
             }
-            kv.withDeadlineAfter(Patience.LIMIT).multiWrite(writes.build())
-                    .forEachRemaining(outcome -> assertThat(outcome.hasError()).as("%s", outcome).isFalse());
+            kv.withDeadlineAfter(Patience.LIMIT)
+                    .multiWrite(writes.build())
+                    .forEachRemaining(outcome ->
+                            assertThat(outcome.hasError()).as("%s", outcome).isFalse());
         }
 
         assertThat(hot().getLargeGroupsList()).singleElement().satisfies(group -> {

@@ -17,7 +17,17 @@ import org.junit.jupiter.api.Test;
 
 class RingLogTest {
     private static BucketCatalog with(Index... indexes) {
-        Bucket users = new Bucket("users", 1000, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN, Mode.STRICT, Mode.STRICT, Bucket.Repair.ASYNC, Bytes.EMPTY)
+        Bucket users = new Bucket(
+                        "users",
+                        1000,
+                        3,
+                        2,
+                        2,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Mode.STRICT,
+                        Mode.STRICT,
+                        Bucket.Repair.ASYNC,
+                        Bytes.EMPTY)
                 .withType(BucketType.LINEARIZABLE, 0);
         return new BucketCatalog(List.of(users.withIndexes(new BucketIndexes(List.of(indexes), 0))), List.of());
     }

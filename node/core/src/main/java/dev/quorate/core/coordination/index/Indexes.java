@@ -1,11 +1,11 @@
 package dev.quorate.core.coordination.index;
 
-import dev.quorate.core.model.Bytes;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.query.QueryCoordinator;
 import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.Forwarder;
 import dev.quorate.core.coordination.scan.AllOwnersScan;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -113,7 +113,8 @@ public final class Indexes {
         }
         pages.increment();
         Consumer<Result<IndexAnswer>> observed = result -> {
-            Bytes listed = result instanceof Result.Answered<IndexAnswer> page && !page.answer().keys().isEmpty()
+            Bytes listed = result instanceof Result.Answered<IndexAnswer> page
+                            && !page.answer().keys().isEmpty()
                     ? page.answer().keys().get(0).key()
                     : Bytes.EMPTY;
             writes.observer.used(checked.group(), listed, /* isQuery= */ true);

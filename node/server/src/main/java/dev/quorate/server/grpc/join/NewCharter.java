@@ -1,8 +1,5 @@
 package dev.quorate.server.grpc.join;
 
-import dev.quorate.core.topology.IndexChanges;
-import dev.quorate.core.ring.RingVersion;
-import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.founding.Founder;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
@@ -10,6 +7,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
@@ -17,12 +15,14 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.Security;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.TokenHash;
 import dev.quorate.core.ring.User;
 import dev.quorate.core.ring.UserCatalog;
+import dev.quorate.core.topology.IndexChanges;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
 import dev.quorate.proto.admin.v1.InitClusterResponse;
@@ -170,7 +170,8 @@ final class NewCharter implements Founder.Charters {
                 .filter(bucket -> !bucket.local())
                 .map(bucket -> bucket.fitted(formerWidth, width).withNewShareGroup(RANDOM::nextInt))
                 .toList();
-        if (!ring.build().allows(Feature.INDEXES) && shared.stream().anyMatch(bucket -> !bucket.indexes().isEmpty())) {
+        if (!ring.build().allows(Feature.INDEXES)
+                && shared.stream().anyMatch(bucket -> !bucket.indexes().isEmpty())) {
             return new Founder.Draft(
                     Bytes.EMPTY,
                     "the other cluster has indexes, which need level " + Feature.INDEXES.level()
@@ -194,7 +195,10 @@ final class NewCharter implements Founder.Charters {
     /** The ids and the progress of indexes belong to the other cluster. Here the buckets have no keys, so their indexes are ready. */
     static BucketCatalog emptyTwins(List<Bucket> buckets, List<Integer> dropped, RingVersion ring) {
         BucketCatalog twins = new BucketCatalog(
-                buckets.stream().map(bucket -> bucket.withIndexes(BucketIndexes.NONE)).toList(), dropped);
+                buckets.stream()
+                        .map(bucket -> bucket.withIndexes(BucketIndexes.NONE))
+                        .toList(),
+                dropped);
         for (Bucket bucket : buckets) {
             twins = twins.with(IndexChanges.withFirstIndexes(bucket, twins, ring));
         }

@@ -55,7 +55,7 @@ public final class HotKeys {
         windowBegunNanos = node.clock().nanos();
         node.loop().after(KeySampler.WINDOW, () -> {
             sampler.endWindow();
- ofIndexes.endWindow();
+            ofIndexes.endWindow();
             beginWindow();
         });
     }
@@ -81,7 +81,8 @@ public final class HotKeys {
         Map<NamedKey, Placement> places = new HashMap<>();
         List<Sample> samples = new ArrayList<>();
         List<Sample> ofGroups = new ArrayList<>();
-        for (Sample sample : ofLoops.stream().flatMap(loop -> loop.ofKeys.stream()).toList()) {
+        for (Sample sample :
+                ofLoops.stream().flatMap(loop -> loop.ofKeys.stream()).toList()) {
             // Else the node has refused the operation, or the bucket was dropped since.
             if (shard.placement(sample.bucket(), sample.key()) instanceof Result.Answered<Placement> placed) {
                 places.put(NamedKey.of(sample), placed.answer());

@@ -1,10 +1,10 @@
 package dev.quorate.server.grpc.monitoring;
 
 import dev.quorate.core.Shard;
-import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.monitoring.Busiest;
 import dev.quorate.core.monitoring.KeySampler;
 import dev.quorate.core.monitoring.KeySampler.Sample;
@@ -53,7 +53,10 @@ final class HotPartitions {
             IndexName name = IndexName.of(partition.bucketId(), local.keyspace());
             if (name != null) {
                 KeyHash hash = local.keyspace().hash(partition);
-                report.addGroups(HotKeys.entry(counted, local.ownership().slot(hash), local.ownership().owners(partition, hash))
+                report.addGroups(HotKeys.entry(
+                                counted,
+                                local.ownership().slot(hash),
+                                local.ownership().owners(partition, hash))
                         .setBucket(name.bucket())
                         .setIndex(name.index())
                         .setKey(ProtoValues.wrap(partition.bytes()))
@@ -63,6 +66,7 @@ final class HotPartitions {
     }
 
     private static GroupedKey split(Sample sample) {
-        return Objects.requireNonNull(GroupedKey.split(new Key(Integer.parseInt(sample.bucket()), sample.key()), Index.SEPARATOR));
+        return Objects.requireNonNull(
+                GroupedKey.split(new Key(Integer.parseInt(sample.bucket()), sample.key()), Index.SEPARATOR));
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.monitoring;
 
-import dev.quorate.server.grpc.ProtoValues;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.KeyHash;
@@ -11,6 +10,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.proto.admin.v1.GetHotKeysResponse.LargeGroup;
+import dev.quorate.server.grpc.ProtoValues;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -121,7 +121,8 @@ final class LeafSurvey {
             member.object().siblings().forEach(entry -> group.setExampleKey(ProtoValues.wrap(entry.value())));
         }
         return Optional.ofNullable(GroupedKey.split(member.key(), bucket.separator()))
-                .map(key -> group.setPrefix(ByteString.copyFrom(key.group().bytes().unsafeArray()))
+                .map(key -> group.setPrefix(
+                                ByteString.copyFrom(key.group().bytes().unsafeArray()))
                         .setRecords(Math.max(0, records))
                         .build());
     }

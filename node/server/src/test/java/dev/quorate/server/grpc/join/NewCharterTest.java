@@ -17,10 +17,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NewCharterTest {
-    private static final Index BY_CITY = new Index("by-city", List.of(new IndexField("/city", FieldType.TEXT)), List.of());
+    private static final Index BY_CITY =
+            new Index("by-city", List.of(new IndexField("/city", FieldType.TEXT)), List.of());
 
     private static Bucket indexed(String name, int id, Index index) {
-        return new Bucket(name, id, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN, Mode.STRICT, Mode.STRICT, Bucket.Repair.ASYNC, Bytes.EMPTY)
+        return new Bucket(
+                        name,
+                        id,
+                        3,
+                        2,
+                        2,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Mode.STRICT,
+                        Mode.STRICT,
+                        Bucket.Repair.ASYNC,
+                        Bytes.EMPTY)
                 .withType(BucketType.LINEARIZABLE, 0)
                 .withIndexes(new BucketIndexes(List.of(index), 900));
     }
