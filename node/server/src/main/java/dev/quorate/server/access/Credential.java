@@ -1,8 +1,8 @@
 package dev.quorate.server.access;
 
-import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientPause;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;

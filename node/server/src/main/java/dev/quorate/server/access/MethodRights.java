@@ -47,7 +47,7 @@ public final class MethodRights {
                 "Pipeline",
                 "Scan",
                 "Query",
-"QueryIndex",
+                "QueryIndex",
                 "Changes",
                 "TransactWrite",
                 "TransactGet",

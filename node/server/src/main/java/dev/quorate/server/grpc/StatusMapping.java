@@ -325,9 +325,7 @@ public final class StatusMapping {
                         Code.NOT_FOUND,
                         "There is no such bucket" + why + ". Nothing was changed: see 'kvctl bucket ls'.");
             case INDEX_UNKNOWN ->
-                new Form(
-                        Code.NOT_FOUND,
-                        noSuchIndex(d) + ". Nothing was changed: see '" + listIndexes(d) + "'.");
+                new Form(Code.NOT_FOUND, noSuchIndex(d) + ". Nothing was changed: see '" + listIndexes(d) + "'.");
             case BUCKET_REFUSED ->
                 refused("No bucket was changed: " + rejection.details().getOrDefault("because", "see 'kvctl bucket ls'")
                         + ".");

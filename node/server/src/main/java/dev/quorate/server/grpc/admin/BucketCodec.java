@@ -1,13 +1,12 @@
 package dev.quorate.server.grpc.admin;
 
-import dev.quorate.core.ring.BucketIndexes;
-import dev.quorate.core.peer.BuildProgress;
-import java.util.List;
 import com.google.protobuf.Duration;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.peer.BuildProgress;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.proto.admin.v1.BlindWrites;
@@ -16,6 +15,7 @@ import dev.quorate.proto.admin.v1.ReadRepair;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.kv.KvCodec;
 import dev.quorate.server.zstd.ZstdDictionary;
+import java.util.List;
 import java.util.Objects;
 
 /** Buckets in the administration API. Decoders throw {@link IllegalArgumentException} with a message for the operator. */
@@ -48,7 +48,9 @@ final class BucketCodec {
                 false,
                 ChangeFeed.OFF,
                 ProtoValues.copyOf(message.getSeparator()),
- BucketIndexes.of(message.getIndexesList().stream().map(IndexMessages::definition).toList()));
+                BucketIndexes.of(message.getIndexesList().stream()
+                        .map(IndexMessages::definition)
+                        .toList()));
         return changed(defaults, message.getSettings());
     }
 
@@ -84,7 +86,8 @@ final class BucketCodec {
                 bucket.shareGroup(),
                 settings.hasLocal() ? settings.getLocal() : bucket.local(),
                 settings.hasChanges() ? ChangeFeed.of(seconds("changes", settings.getChanges())) : bucket.feed(),
-                bucket.separator(), bucket.indexes());
+                bucket.separator(),
+                bucket.indexes());
     }
 
     /** @param builds see {@link IndexMessages#message} */

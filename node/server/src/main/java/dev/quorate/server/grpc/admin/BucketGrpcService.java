@@ -1,34 +1,34 @@
 package dev.quorate.server.grpc.admin;
 
-import dev.quorate.proto.admin.v1.DropIndexResponse;
-import dev.quorate.proto.admin.v1.DropIndexRequest;
-import dev.quorate.proto.admin.v1.RebuildIndexResponse;
-import dev.quorate.proto.admin.v1.RebuildIndexRequest;
-import dev.quorate.proto.admin.v1.CreateIndexResponse;
-import dev.quorate.proto.admin.v1.CreateIndexRequest;
-import dev.quorate.core.ring.Index;
-import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.operation.Failure;
-import dev.quorate.core.coordination.index.Indexes;
-import java.util.List;
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.coordination.index.Indexes;
 import dev.quorate.core.link.Links;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Index;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Topology;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.CreateBucketRequest;
 import dev.quorate.proto.admin.v1.CreateBucketResponse;
+import dev.quorate.proto.admin.v1.CreateIndexRequest;
+import dev.quorate.proto.admin.v1.CreateIndexResponse;
 import dev.quorate.proto.admin.v1.DropBucketRequest;
 import dev.quorate.proto.admin.v1.DropBucketResponse;
+import dev.quorate.proto.admin.v1.DropIndexRequest;
+import dev.quorate.proto.admin.v1.DropIndexResponse;
 import dev.quorate.proto.admin.v1.ListBucketsRequest;
 import dev.quorate.proto.admin.v1.ListBucketsResponse;
+import dev.quorate.proto.admin.v1.RebuildIndexRequest;
+import dev.quorate.proto.admin.v1.RebuildIndexResponse;
 import dev.quorate.proto.admin.v1.UpdateBucketRequest;
 import dev.quorate.proto.admin.v1.UpdateBucketResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.kv.KvCodec;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Creates, changes, drops and lists buckets and their indexes. Runs on the event loop. */
@@ -51,7 +51,8 @@ public final class BucketGrpcService extends BucketServiceGrpc.BucketServiceImpl
         try {
             BucketType type = BucketCodec.type(request.getBucket().getType());
             if (request.getBucket().getIndexesCount() > 0 && type != BucketType.LINEARIZABLE) {
-                Answers.fail(observer, takesNoIndex(request.getBucket().getName(), type, "give it the type linearizable"));
+                Answers.fail(
+                        observer, takesNoIndex(request.getBucket().getName(), type, "give it the type linearizable"));
                 return;
             }
             bucket = BucketCodec.created(
@@ -89,7 +90,9 @@ public final class BucketGrpcService extends BucketServiceGrpc.BucketServiceImpl
     /** Empty if a later change has dropped it already. */
     private dev.quorate.proto.admin.v1.Bucket present(String name) {
         Bucket bucket = keyspace.bucket(name);
-        return bucket == null ? dev.quorate.proto.admin.v1.Bucket.getDefaultInstance() : BucketCodec.message(bucket, List.of());
+        return bucket == null
+                ? dev.quorate.proto.admin.v1.Bucket.getDefaultInstance()
+                : BucketCodec.message(bucket, List.of());
     }
 
     @Override

@@ -37,7 +37,7 @@ record CallHeaders(
         PUT(KvServiceGrpc.getPutMethod()),
         DELETE(KvServiceGrpc.getDeleteMethod()),
         QUERY(KvServiceGrpc.getQueryMethod()),
-QUERY_INDEX(KvServiceGrpc.getQueryIndexMethod());
+        QUERY_INDEX(KvServiceGrpc.getQueryIndexMethod());
 
         private static final List<UnaryMethod> ALL = List.of(values());
 

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.kv;
 
-import dev.quorate.core.operation.ClientIndexQuery;
 import com.google.rpc.Status;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.Router;
@@ -10,6 +9,7 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientHold;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientPause;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;

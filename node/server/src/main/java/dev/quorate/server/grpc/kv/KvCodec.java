@@ -1,11 +1,10 @@
 package dev.quorate.server.grpc.kv;
 
-import dev.quorate.proto.kv.v1.QueryIndexRequest;
-import dev.quorate.core.operation.ClientIndexQuery;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientChanges;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
@@ -16,6 +15,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.Mode;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanRequest;

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.kv;
 
-import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import com.google.rpc.Status;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
@@ -12,6 +11,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PauseTransactionsRequest;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.TransactGetRequest;
@@ -110,7 +110,7 @@ public final class KvGrpcService implements BindableService {
                         pageMethod(KvServiceGrpc.getScanMethod(), this::scan),
                         pageMethod(KvServiceGrpc.getChangesMethod(), this::changes),
                         pageMethod(KvServiceGrpc.getQueryMethod(), this::query),
-pageMethod(KvServiceGrpc.getQueryIndexMethod(), this::queryIndex),
+                        pageMethod(KvServiceGrpc.getQueryIndexMethod(), this::queryIndex),
                         pageMethod(KvServiceGrpc.getTransactWriteMethod(), this::transactWrite),
                         pageMethod(KvServiceGrpc.getTransactGetMethod(), this::transactGet),
                         pageMethod(KvServiceGrpc.getPauseTransactionsMethod(), this::pauseTransactions),

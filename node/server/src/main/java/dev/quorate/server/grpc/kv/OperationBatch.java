@@ -59,7 +59,7 @@ record OperationBatch(CountedList<PipelinedOperation> operations, int size) {
                 case Operation.TRANSACT_GET_FIELD_NUMBER | DELIMITED ->
                     request = TransactionRequest.merged(in, /* reads= */ true, request);
                 case Operation.QUERY_FIELD_NUMBER | DELIMITED -> request = ShortQuery.OfPartition.merged(in, request);
- case Operation.QUERY_INDEX_FIELD_NUMBER | DELIMITED -> request = ShortQuery.OfIndex.merged(in, request);
+                case Operation.QUERY_INDEX_FIELD_NUMBER | DELIMITED -> request = ShortQuery.OfIndex.merged(in, request);
                 default -> in.skip();
             }
         }

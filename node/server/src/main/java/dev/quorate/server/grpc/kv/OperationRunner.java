@@ -1,12 +1,12 @@
 package dev.quorate.server.grpc.kv;
 
-import dev.quorate.core.operation.ClientIndexQuery;
 import com.google.rpc.Status;
 import dev.quorate.core.Router;
 import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
@@ -380,7 +380,7 @@ final class OperationRunner {
             case PUT, DELETE, INCREMENT, UPDATE_SET -> writeNanos;
             case TRANSACT_WRITE, TRANSACT_GET -> transactionNanos;
             case QUERY -> queryNanos;
-case QUERY_INDEX -> indexQueryNanos;
+            case QUERY_INDEX -> indexQueryNanos;
             case SCAN -> scanNanos;
             case CHANGES -> changesNanos;
             case PAUSE, HOLD -> backupNanos;

@@ -1,10 +1,10 @@
 package dev.quorate.server.grpc.kv;
 
-import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.Status;
 import dev.quorate.core.runtime.Standstill;
 import dev.quorate.core.runtime.WaitingCall;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.server.access.Credential;
 import dev.quorate.server.grpc.calls.AccessInterceptor;
@@ -187,7 +187,11 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             case QUERY_INDEX -> {
                 QueryIndexRequest query = QueryIndexRequest.parser().parseFrom(shortcut.scratch, 0, size);
                 yield (call, left) -> shortcut.operations.queryIndex(
-                        call.caller, KvCodec.queryIndex(query), left, size, call.answering(AnswerLayouts::queryIndex, null));
+                        call.caller,
+                        KvCodec.queryIndex(query),
+                        left,
+                        size,
+                        call.answering(AnswerLayouts::queryIndex, null));
             }
         };
     }

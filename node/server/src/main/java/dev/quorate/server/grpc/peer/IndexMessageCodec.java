@@ -45,8 +45,9 @@ final class IndexMessageCodec {
     }
 
     static PeerReply reply(BuildsReported message) {
-        return new PeerReply.BuildsReported(
-                message.getBuildsList().stream().map(IndexMessageCodec::progress).toList());
+        return new PeerReply.BuildsReported(message.getBuildsList().stream()
+                .map(IndexMessageCodec::progress)
+                .toList());
     }
 
     private static BuildProgress progress(BuildsReported.Build build) {

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.peer;
 
-import dev.quorate.proto.peer.v1.AskBuilds;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
@@ -27,6 +26,7 @@ import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.ExpiryTimes;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
+import dev.quorate.proto.peer.v1.AskBuilds;
 import dev.quorate.proto.peer.v1.AskHintCredits;
 import dev.quorate.proto.peer.v1.AskLinkBacklog;
 import dev.quorate.proto.peer.v1.AskLoad;

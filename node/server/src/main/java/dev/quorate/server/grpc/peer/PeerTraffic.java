@@ -64,7 +64,8 @@ record PeerTraffic(
         }
         boolean member = request instanceof PeerRequest.OfMembership
                 || request instanceof PeerRequest.Ping
-                || request instanceof PeerRequest.AskLoad || request instanceof PeerRequest.AskBuilds;
+                || request instanceof PeerRequest.AskLoad
+                || request instanceof PeerRequest.AskBuilds;
         return member ? membership : operations;
     }
 

@@ -55,7 +55,8 @@ final class ScanCodec {
                 .setBucket(request.bucketId())
                 .setPrefix(ProtoValues.wrap(request.prefix()))
                 .setKeysOnly(request.keysOnly())
-                .setMaxKeys(request.maxKeys()).setIndexesSince(request.indexesSince());
+                .setMaxKeys(request.maxKeys())
+                .setIndexesSince(request.indexesSince());
         request.ranges()
                 .forEach(range -> message.addRanges(ScanRange.newBuilder()
                         .setFirst(bytes(range.first()))
@@ -86,7 +87,8 @@ final class ScanCodec {
                 message.getBucket(),
                 ProtoValues.copyOf(message.getPrefix()),
                 message.getKeysOnly(),
-                message.getMaxKeys(), IndexMessageCodec.ringVersion(message.getIndexesSince()));
+                message.getMaxKeys(),
+                IndexMessageCodec.ringVersion(message.getIndexesSince()));
     }
 
     static PageScanned message(PeerReply.PageScanned page) {

@@ -85,7 +85,7 @@ final class VoteFields extends KeyedFields {
                 asOf,
                 hasKnownBallot ? ballot(knownBallot) : PeerRequest.Vote.BALLOTS_ONLY,
                 addsValue,
- IndexMessageCodec.ringVersion(indexesSince));
+                IndexMessageCodec.ringVersion(indexesSince));
     }
 
     static @Nullable VersionedObject register(@Nullable Bytes encoded) {

@@ -1,7 +1,5 @@
 package dev.quorate.server.grpc.kv;
 
-import dev.quorate.proto.kv.v1.QueryIndexResponse;
-import dev.quorate.core.operation.ClientIndexQuery;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.quorate.core.model.Bytes;
@@ -10,6 +8,7 @@ import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
@@ -31,6 +30,7 @@ import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Report;

@@ -1,8 +1,5 @@
 package dev.quorate.server.grpc.kv;
 
-import dev.quorate.proto.kv.v1.QueryIndexResponse;
-import dev.quorate.proto.kv.v1.QueryIndexRequest;
-import dev.quorate.core.operation.ClientIndexQuery;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.server.grpc.wire.Encodings.assertHasOnly;
 import static dev.quorate.server.grpc.wire.Encodings.decode;
@@ -21,6 +18,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
+import dev.quorate.core.operation.ClientIndexQuery;
 import dev.quorate.core.operation.ClientQuery;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientTransaction;
@@ -49,6 +47,8 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.QueryIndexRequest;
+import dev.quorate.proto.kv.v1.QueryIndexResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
@@ -368,7 +368,8 @@ class KvWireLawTest {
 
             assertSame(WireMessage.of(scan, AnswerLayouts::scan), GeneratedKvCodec.scanResponse(scan));
             assertSame(WireMessage.of(query, AnswerLayouts::query), GeneratedKvCodec.queryResponse(query));
-            assertSame(WireMessage.of(ofIndex, AnswerLayouts::queryIndex), GeneratedKvCodec.queryIndexResponse(ofIndex));
+            assertSame(
+                    WireMessage.of(ofIndex, AnswerLayouts::queryIndex), GeneratedKvCodec.queryIndexResponse(ofIndex));
             assertSame(WireMessage.of(changes, AnswerLayouts::changes), GeneratedKvCodec.changesResponse(changes));
         });
     }

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.peer;
 
-import dev.quorate.proto.peer.v1.StoreEntry;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
@@ -15,6 +14,7 @@ import dev.quorate.proto.peer.v1.ReadReply;
 import dev.quorate.proto.peer.v1.Replicate;
 import dev.quorate.proto.peer.v1.ReplicateCause;
 import dev.quorate.proto.peer.v1.Replicated;
+import dev.quorate.proto.peer.v1.StoreEntry;
 import dev.quorate.proto.peer.v1.Vote;
 import dev.quorate.proto.peer.v1.Voted;
 import dev.quorate.server.grpc.ProtoValues;
@@ -201,7 +201,8 @@ final class GeneratedPeerCodec {
                 .setKey(PeerCodec.key(request.key()))
                 .setRowEpoch(request.rowEpoch())
                 .setAsOf(request.asOf())
-                .setAddsValue(request.addsValue()).setIndexesSince(request.indexesSince());
+                .setAddsValue(request.addsValue())
+                .setIndexesSince(request.indexesSince());
         if (request.object() != null) {
             message.setObject(ProtoValues.wrap(request.object().encoded()));
         }
@@ -218,7 +219,8 @@ final class GeneratedPeerCodec {
                 message.getRowEpoch(),
                 message.getAsOf(),
                 message.hasKnownBallot() ? VoteFields.ballot(message.getKnownBallot()) : PeerRequest.Vote.BALLOTS_ONLY,
-                message.getAddsValue(), IndexMessageCodec.ringVersion(message.getIndexesSince()));
+                message.getAddsValue(),
+                IndexMessageCodec.ringVersion(message.getIndexesSince()));
     }
 
     private static Voted message(PeerReply.VoteCast vote) {

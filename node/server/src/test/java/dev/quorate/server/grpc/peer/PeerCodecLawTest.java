@@ -1,9 +1,5 @@
 package dev.quorate.server.grpc.peer;
 
-import dev.quorate.proto.peer.v1.Vote;
-import dev.quorate.proto.peer.v1.Reindex;
-import dev.quorate.proto.peer.v1.StoreEntry;
-import dev.quorate.core.peer.BuildProgress;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,6 +27,7 @@ import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.peer.Announcement;
 import dev.quorate.core.peer.Announcement.Accusation;
 import dev.quorate.core.peer.Ballot;
+import dev.quorate.core.peer.BuildProgress;
 import dev.quorate.core.peer.ChangeFilter;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.Compared.KeyedObject;
@@ -72,8 +69,11 @@ import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerKey;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.Read;
+import dev.quorate.proto.peer.v1.Reindex;
 import dev.quorate.proto.peer.v1.Replicate;
 import dev.quorate.proto.peer.v1.ReplicateCause;
+import dev.quorate.proto.peer.v1.StoreEntry;
+import dev.quorate.proto.peer.v1.Vote;
 import dev.quorate.server.grpc.wire.Encodings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -221,10 +221,12 @@ class PeerCodecLawTest {
         Key key = new Key(1, Bytes.utf8("k"));
         PeerRequest read = new PeerRequest.Vote(key, null, 0, 0, PeerRequest.Vote.BALLOTS_ONLY, false, 0);
 
-        PeerOperation sent = Encodings.parsed(new WireOperation(1, read, Duration.ofSeconds(1)), PeerOperation.parser());
+        PeerOperation sent =
+                Encodings.parsed(new WireOperation(1, read, Duration.ofSeconds(1)), PeerOperation.parser());
 
         assertThat(new WireOperation(1, read, Duration.ofSeconds(1)).size()).isEqualTo(sent.getSerializedSize());
-        assertThat(sent.getVote()).isEqualTo(Vote.newBuilder().setKey(PeerCodec.key(key)).build());
+        assertThat(sent.getVote())
+                .isEqualTo(Vote.newBuilder().setKey(PeerCodec.key(key)).build());
     }
 
     @Test
@@ -253,7 +255,9 @@ class PeerCodecLawTest {
                 random.nextBoolean(),
                 1 + random.nextInt(1000));
         PeerRequest.ScanRange next = new PeerRequest.ScanRange(last.next(), KeyHash.HIGHEST, random.nextInt(100));
-        return random.nextBoolean() ? page : page.over(List.of(page.range(), next)).knowingIndexesOf(anyIndexRing(random));
+        return random.nextBoolean()
+                ? page
+                : page.over(List.of(page.range(), next)).knowingIndexesOf(anyIndexRing(random));
     }
 
     private static PeerReply anyScanned(Random random) {
@@ -293,9 +297,14 @@ class PeerCodecLawTest {
         return switch (random.nextInt(30)) {
             case 29 -> PeerRequest.AskBuilds.INSTANCE;
             case 28 ->
-                new PeerRequest.Reindex(anyKey(random), random.nextLong(), 1 + random.nextInt(Integer.MAX_VALUE), anyBytes(random, 0, 9));
+                new PeerRequest.Reindex(
+                        anyKey(random),
+                        random.nextLong(),
+                        1 + random.nextInt(Integer.MAX_VALUE),
+                        anyBytes(random, 0, 9));
             case 27 ->
-                new PeerRequest.StoreEntry(anyKey(random), anyObject(random), random.nextLong(), random.nextLong(), random.nextBoolean());
+                new PeerRequest.StoreEntry(
+                        anyKey(random), anyObject(random), random.nextLong(), random.nextLong(), random.nextBoolean());
             case 26 -> new PeerRequest.WakeUp(anyFilter(random), random.nextLong());
             case 22 ->
                 new PeerRequest.StoreRecords(
@@ -320,7 +329,8 @@ class PeerCodecLawTest {
                         random.nextLong(),
                         random.nextLong(),
                         random.nextBoolean() ? PeerRequest.Vote.BALLOTS_ONLY : random.nextInt(2),
-                        random.nextBoolean(), anyIndexRing(random));
+                        random.nextBoolean(),
+                        anyIndexRing(random));
             case 13 ->
                 new PeerRequest.PrepareRing(anyBallot(random), anyRing(random).version());
             case 14 -> new PeerRequest.AcceptRing(anyBallot(random), anyRing(random));
@@ -550,7 +560,11 @@ class PeerCodecLawTest {
         return switch (random.nextInt(29)) {
             case 28 ->
                 new PeerReply.BuildsReported(random.ints(random.nextInt(3), 1, Integer.MAX_VALUE)
-                        .mapToObj(id -> new BuildProgress(id, random.nextInt(101), random.nextLong(Long.MAX_VALUE), random.nextBoolean() ? "" : "n3 is down"))
+                        .mapToObj(id -> new BuildProgress(
+                                id,
+                                random.nextInt(101),
+                                random.nextLong(Long.MAX_VALUE),
+                                random.nextBoolean() ? "" : "n3 is down"))
                         .toList());
             case 27 -> PeerReply.WokenUp.INSTANCE;
             case 26 ->

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc.peer;
 
-import dev.quorate.proto.peer.v1.StoreEntry;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.server.grpc.wire.Encodings.assertHasOnly;
 import static dev.quorate.server.grpc.wire.Encodings.decode;
@@ -24,6 +23,7 @@ import dev.quorate.proto.peer.v1.Read;
 import dev.quorate.proto.peer.v1.ReadReply;
 import dev.quorate.proto.peer.v1.Replicate;
 import dev.quorate.proto.peer.v1.Replicated;
+import dev.quorate.proto.peer.v1.StoreEntry;
 import dev.quorate.proto.peer.v1.Vote;
 import dev.quorate.proto.peer.v1.Voted;
 import dev.quorate.server.grpc.wire.Encodings;
@@ -156,7 +156,8 @@ class PeerWireLawTest {
                             PeerRequest.Replicate.class,
                             PeerRequest.Offer.class,
                             PeerReply.Offered.class,
-                            PeerRequest.Vote.class, PeerRequest.StoreEntry.class,
+                            PeerRequest.Vote.class,
+                            PeerRequest.StoreEntry.class,
                             PeerRequest.CatchUp.class,
                             PeerReply.ReadReply.class,
                             PeerReply.Replicated.class,
@@ -228,7 +229,7 @@ class PeerWireLawTest {
                 "key object cause hint_for expires_at row_epoch as_of conditional changed_seconds call overwrites offered_attempt offer_age_millis handover");
         assertHasOnly(Offered.getDescriptor(), "outcome");
         assertHasOnly(Vote.getDescriptor(), "key object row_epoch as_of known_ballot adds_value indexes_since");
-assertHasOnly(StoreEntry.getDescriptor(), "key object row_epoch as_of for_build");
+        assertHasOnly(StoreEntry.getDescriptor(), "key object row_epoch as_of for_build");
         assertHasOnly(ReadReply.getDescriptor(), "object");
         assertHasOnly(Replicated.getDescriptor(), "beside alone");
         assertHasOnly(Voted.getDescriptor(), "promised accepted object");
