@@ -537,7 +537,7 @@ public final class StatusMapping {
                         noSuchIndex(d) + "." + d.in(" It has these indexes: ", "indexes", ".")
                                 + " Nothing was read: correct the name, or add the index with 'kvctl index create'.");
             case INDEX_NOT_READY ->
-                refused("The index " + d.or("index", "") + d.in(" of the bucket ", "bucket", "")
+                refused("The index" + d.in(" ", "index", "") + d.in(" of the bucket ", "bucket", "")
                         + " is being built, so a query could miss keys. Nothing was read: try again when '"
                         + listIndexes(d) + "' shows it as ready.");
             case KEY_EMPTY -> invalid("key", "The key is empty; keys have 1 to 2048 bytes.");

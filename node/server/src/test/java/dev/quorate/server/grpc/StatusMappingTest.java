@@ -54,6 +54,8 @@ class StatusMappingTest {
             Map.entry(Failure.Kind.WRONG_BUCKET_TYPE, Code.FAILED_PRECONDITION),
             Map.entry(Failure.Kind.CURSOR_EXPIRED, Code.FAILED_PRECONDITION),
             Map.entry(Failure.Kind.CHANGES_OFF, Code.FAILED_PRECONDITION),
+            Map.entry(Failure.Kind.INDEX_NOT_FOUND, Code.NOT_FOUND),
+            Map.entry(Failure.Kind.INDEX_NOT_READY, Code.FAILED_PRECONDITION),
             Map.entry(Failure.Kind.OUTCOME_UNKNOWN, Code.UNKNOWN),
             Map.entry(Failure.Kind.CONTEXT_REQUIRED, Code.INVALID_ARGUMENT),
             Map.entry(Failure.Kind.PRECONDITION_FAILED, Code.FAILED_PRECONDITION),

@@ -51,7 +51,7 @@ public final class TransactionPause {
     }
 
     /**
-     * Takes the place of a present pause, but never makes that longer than {@link ClientPause#LONGEST}.
+     * Takes the place of a present pause, but never makes that longer than {@link ClientPause#MAX_DURATION}.
      *
      * @param idle runs once, when no transaction that changes a key is under way, or after {@code patience}
      */
