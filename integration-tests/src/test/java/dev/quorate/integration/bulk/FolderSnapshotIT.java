@@ -177,7 +177,7 @@ final class FolderSnapshotIT {
                 Cluster fresh = Cluster.prepare(folder.resolve("fresh"), plan(3, "store"))) {
             lost.configure(1, plan(3, "unshared"));
             lost.start();
-            lost.createBucket("names", "--type", "linearizable");
+            lost.createBucket("names", "--type", "linearizable", "--index", "by-city partition=city");
             succeeds(lost, "put order paid --w 3");
             StoreCommands.awaitRecovered(lost);
             assertComplains(
@@ -202,6 +202,8 @@ final class FolderSnapshotIT {
                             .containsPattern("n2 at .*checksum.*\n.*n3 at .*checksum")
                             .contains("--without n2,n3"));
             assertComplains(kvctl(fresh, restore + " --without n2,n3" + PATIENT), 6, "may be lost", "--unsafe");
+            assertComplains(
+                    kvctl(fresh, restore + " --without n2,n3 --unsafe" + PATIENT), 6, "indexes of names", "a new plan");
             assertComplains(kvctl(lost, "snapshot verify saturday"), 1, "do not suffice");
             flipTablesOf("n3");
             assertComplains(kvctl(lost, "snapshot verify saturday"), 9, "n2: ", "suffice for a restore");

@@ -12,6 +12,7 @@ import dev.quorate.proto.peer.v1.RestoreRequest;
 import dev.quorate.proto.peer.v1.RestoreResponse;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.snapshot.RestoreDraft;
+import dev.quorate.server.grpc.snapshot.RestoreFiles;
 import dev.quorate.server.store.StoreException;
 import dev.quorate.server.system.Daemons;
 import java.io.IOException;
@@ -139,6 +140,14 @@ record RestoreFounder(Founder.Surroundings surroundings, SeedCalls calls, NodeRe
                     "without " + String.join(", ", without) + ", " + RestorePlans.risk(incomplete),
                     (withParts.isEmpty() ? "" : "accept that with --unsafe, or ") + "restore another snapshot. "
                             + START_ANEW);
+        }
+        // The members have agreed on the plan, and with it on a ring in which these indexes are ready.
+        List<String> indexed = RestoreFiles.keepingIndexes(plan, incomplete);
+        if (!indexed.isEmpty()) {
+            throw StoreException.refused(
+                    "without " + String.join(", ", without) + ", the indexes of " + String.join(", ", indexed)
+                            + " could miss keys, and only a new plan can rebuild them",
+                    "give --without and --unsafe from the start. " + START_ANEW);
         }
         RestoreRequest order = RestoreRequest.newBuilder()
                 .setClusterId(plan.getClusterId())

@@ -142,6 +142,16 @@ public final class RestoreFiles {
         return ClusterSettings.levelIn(plan.getSettings().toByteArray());
     }
 
+    /** Those of these buckets that have indexes which the plan does not rebuild. */
+    public static List<String> keepingIndexes(RestorePlan plan, List<String> buckets) {
+        return SnapshotCodec.settings(plan.getSettings()).ring().buckets().buckets().stream()
+                .filter(bucket -> !bucket.indexes().isEmpty())
+                .map(bucket -> bucket.name())
+                .filter(name -> buckets.contains(name)
+                        && !plan.getIncompleteBucketsList().contains(name))
+                .toList();
+    }
+
     /** The weight stays, since the member keeps its slots. */
     private static @Nullable Member placement(SnapshotMember member, RingState taken) {
         NodeEntry former = taken.node(NodeId.parse(member.getNode()));
