@@ -99,7 +99,7 @@ class CarriedIndexesTest {
 
         Run carried = carry(way, "");
 
-        assertThat(carried.exitCode()).as(carried.err()).isZero();
+        assertThat(carried.exitCode()).as(carried.err()).isEqualTo(9);
         assertThat(carried.err()).contains("keeps partition=town, and the original has partition=city");
         assertThat(target.received(CreateIndexRequest.class)).hasSize(1);
     }
@@ -133,6 +133,18 @@ class CarriedIndexesTest {
 
         assertThat(copied.exitCode()).isZero();
         assertThat(copied.err()).contains("warning: no indexes are copied");
+    }
+
+    @Test
+    void aCopyIsRefusedIfItCannotCreateTheIndexesThatItHasSeen() {
+        on(target, "bucket create users --type linearizable");
+        target.denies = true;
+
+        Run refused = carry(Way.COPY, "");
+
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.err()).contains("nothing was written", "--no-indexes");
+        assertThat(target.values("users", "bob")).isEmpty();
     }
 
     private List<Index> indexes() {

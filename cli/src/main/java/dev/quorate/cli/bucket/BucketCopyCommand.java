@@ -242,22 +242,30 @@ final class BucketCopyCommand extends KvctlCommand {
                 || !isSuccessor(original, target.bucket(to))) {
             return;
         }
-        List<Bucket> originals = bucketsForAdmins(sourceNodes, from);
+        List<Bucket> originals = bucketsForAdmins(sourceNodes, from, source.callerIsAdmin());
         if (originals != null) {
             Bucket described = BucketChanges.named(originals, from);
-            if (described.getIndexesCount() > 0 && bucketsForAdmins(targetNodes, to) != null) {
+            if (described.getIndexesCount() > 0) {
+                var unused = bucketsForAdmins(targetNodes, to, true);
                 indexes.plan(described, to, target.topology());
             }
         }
     }
 
-    /** Null for a user who is no administrator there, or does not reach the admin addresses. */
-    private @Nullable List<Bucket> bucketsForAdmins(List<Endpoint> nodes, String bucket) {
+    /** Null for a user who is no administrator there, or does not reach the admin addresses. If they are {@code needed}, the command fails instead. */
+    private @Nullable List<Bucket> bucketsForAdmins(List<Endpoint> nodes, String bucket, boolean needed) {
         try (AdminConnection admin = AdminConnection.of(nodes, options().timeout())) {
             return BucketChanges.list(admin);
         } catch (CommandFailure failure) {
             if (failure.exitCode() != ExitCode.DENIED && failure.exitCode() != ExitCode.CANNOT_CONNECT) {
                 throw failure;
+            }
+            if (needed) {
+                throw new CommandFailure(
+                        failure.exitCode(),
+                        "nothing was written, because the indexes of " + bucket + " cannot be read: " + failure.text(),
+                        "copy as an admin of both clusters who reaches their admin addresses, or add --no-indexes",
+                        failure);
             }
             say("warning: no indexes are copied, because those of " + bucket + " cannot be read: " + failure.text());
             return null;

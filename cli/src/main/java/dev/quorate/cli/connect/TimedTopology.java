@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clockError how far this machine's clock is ahead; zero within the precision of the measurement, and if the node does not know the time
  */
-public record TimedTopology(Topology topology, Limits limits, Duration clockError) {
+public record TimedTopology(Topology topology, Limits limits, Duration clockError, boolean callerIsAdmin) {
     /** Nodes allow their own clocks as much. */
     private static final Duration TOLERANCE = Duration.ofSeconds(1);
 
@@ -30,7 +30,8 @@ public record TimedTopology(Topology topology, Limits limits, Duration clockErro
         return new TimedTopology(
                 Levels.required(answer.getTopology()),
                 answer.getLimits(),
-                wrong ? Duration.between(told, answered) : Duration.ZERO);
+                wrong ? Duration.between(told, answered) : Duration.ZERO,
+                answer.getAdmin());
     }
 
     public Clock clock() {

@@ -29,6 +29,7 @@ public final class CarriedIndexes {
     private final Map<String, List<Index>> wanted = new TreeMap<>();
 
     private final List<BucketIndex> begun = new ArrayList<>();
+    private final List<String> mismatches = new ArrayList<>();
 
     public boolean isDisabled() {
         return disabled;
@@ -66,14 +67,14 @@ public final class CarriedIndexes {
                 } else if (IndexSpec.definition(present.index()).equals(index)) {
                     begun.add(present);
                 } else {
-                    messages.accept("warning: the " + present + " keeps " + IndexSpec.fields(present.index())
+                    mismatches.add("the " + present + " keeps " + IndexSpec.fields(present.index())
                             + ", and the original has " + IndexSpec.fields(index));
                 }
             }
         }
     }
 
-    /** Returns when all reachable nodes know that the indexes are ready, and fails if an obstacle outlasts the retries. */
+    /** Returns when all reachable nodes know that the indexes are ready, and fails if an obstacle outlasts the retries, or if a name belongs to another index. */
     public void awaitReady(AdminConnection admin, GlobalOptions options, Pace pace, Consumer<String> messages)
             throws InterruptedException {
         for (BucketIndex index : begun) {
@@ -87,6 +88,12 @@ public final class CarriedIndexes {
                         failure.nextStep(),
                         failure);
             }
+        }
+        if (!mismatches.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.PARTIAL,
+                    String.join("\n", mismatches) + "\nthe writing of keys has ended, so do not repeat it",
+                    "to get the original's index, run 'kvctl index drop' and 'kvctl index create'");
         }
     }
 }

@@ -25,7 +25,8 @@ final class StartChecksTest {
                 new TimedTopology(
                         Topology.newBuilder().addBuckets(bucket).build(),
                         Limits.newBuilder().setMaxRecordBytes(maxRecordBytes).build(),
-                        Duration.ZERO),
+                        Duration.ZERO,
+                        false),
                 List.of(name),
                 log::add);
         return log;
