@@ -100,6 +100,7 @@ final class StubConfigIT {
                         KvServiceGrpc.getGetMethod().getFullMethodName(),
                         KvServiceGrpc.getMultiGetMethod().getFullMethodName(),
                         KvServiceGrpc.getQueryMethod().getFullMethodName(),
+                        KvServiceGrpc.getQueryIndexMethod().getFullMethodName(),
                         KvServiceGrpc.getScanMethod().getFullMethodName(),
                         KvServiceGrpc.getChangesMethod().getFullMethodName(),
                         TopologyServiceGrpc.SERVICE_NAME + "/");
