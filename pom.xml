@@ -32,8 +32,10 @@
     <module>node</module>
     <module>sdk-java</module>
     <module>sdk-java/tests</module>
+    <module>gateway</module>
     <module>redis</module>
-    <module>redis/tests</module>
+    <module>dynamodb</module>
+    <module>gateway/tests</module>
     <module>cli</module>
     <module>testing/totals</module>
   </modules>
@@ -184,7 +186,9 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-redis</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-dynamodb</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-benchmarks</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>${common-protos.version}</version></dependency>

@@ -16,6 +16,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-redis</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-dynamodb</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>

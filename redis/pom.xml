@@ -12,9 +12,7 @@
   <name>Quorate gateway for Redis clients</name>
   <description>kvctl redis: serves linearizable buckets to Redis clients, as a client of the Java SDK.</description>
   <dependencies>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-gateway</artifactId></dependency>
     <dependency><groupId>party.iroiro.luajava</groupId><artifactId>lua51</artifactId></dependency>
     <dependency><groupId>party.iroiro.luajava</groupId><artifactId>lua51-platform</artifactId><classifier>natives-desktop</classifier><scope>runtime</scope></dependency>
   </dependencies>

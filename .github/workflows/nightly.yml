@@ -17,7 +17,7 @@ jobs:
       matrix:
         include:
           - {name: simulations, tests: -pl node/tests}
-          - {name: laws, tests: "-pl node/server,sdk-java/tests,redis/tests,cli '-Dtest=*LawTest'"}
+          - {name: laws, tests: "-pl node/server,sdk-java/tests,gateway/tests,cli '-Dtest=*LawTest'"}
     steps:
       - uses: actions/checkout@v7
         with: {persist-credentials: false}

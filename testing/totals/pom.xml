@@ -21,7 +21,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-sdk-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-redis-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-gateway-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-node-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>

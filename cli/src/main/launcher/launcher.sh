@@ -13,7 +13,8 @@ server_jars="$home/node/server/target"
 options_folder="$home/node/server/src/main/conf"
 launcher_sources="pom.xml proto/kv/pom.xml proto/peer/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
     node/fields/pom.xml node/fields/src/main node/server/pom.xml node/server/src/main/java node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main
-    cli/pom.xml cli/src/main/java certificates/pom.xml certificates/src/main files/pom.xml files/src/main redis/pom.xml redis/src/main"
+    cli/pom.xml cli/src/main/java certificates/pom.xml certificates/src/main files/pom.xml files/src/main
+    gateway/pom.xml gateway/src/main redis/pom.xml redis/src/main dynamodb/pom.xml dynamodb/src/main"
 # Of kvctl bench and kvctl sim, which are built only if the launcher sets with_tools.
 tools_sources="node/simulation/pom.xml node/simulation/src/main benchmarks/pom.xml benchmarks/src/main"
 with_tools=
@@ -230,7 +231,7 @@ build() {
 # The list has the path of each jar at the time of the build. Jars of the checkout itself are taken from where it is now: one that was moved or copied must
 # not run the classes of the old one. The others are in the local repository of Maven, which may belong to another user or machine.
 #
-# The gateway and the libraries for CSV and Redis go into import_jars instead, each after a colon. The JVM opens every jar of its class path, which would slow all commands.
+# The gateways and the libraries for CSV and Redis go into import_jars instead, each after a colon. The JVM opens every jar of its class path, which would slow all commands.
 find_jars() {
     classpath=$1
     import_jars=
@@ -258,7 +259,8 @@ find_jars() {
         [ -f "$entry" ] || break
         [ ! "$entry" -nt "$newest" ] || newest=$entry
         case ${entry##*/} in
-        commons-csv-* | commons-io-* | commons-codec-* | commons-pool2-* | jedis-* | redis-authx-* | json-2* | quorate-redis-* | luajava-* | lua51-* | gdx-jnigen-*)
+        commons-csv-* | commons-io-* | commons-codec-* | commons-pool2-* | jedis-* | redis-authx-* | json-2* | luajava-* | lua51-* | gdx-jnigen-* | \
+            quorate-gateway-* | quorate-redis-* | quorate-dynamodb-* | quorate-fields-* | jackson-*)
             if [ "${2##*/}" != kvnode.classpath ]; then
                 import_jars=$import_jars:$entry
                 continue

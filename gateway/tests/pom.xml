@@ -9,11 +9,12 @@
     <version>1.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>quorate-redis-tests</artifactId>
-  <name>Quorate tests of the gateway</name>
-  <description>The tests of redis, in a module of their own so that no other waits for them.</description>
+  <artifactId>quorate-gateway-tests</artifactId>
+  <name>Quorate tests of the gateways</name>
+  <description>The tests of gateway, redis and dynamodb, in a module of their own so that no other waits for them.</description>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-redis</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-dynamodb</artifactId><scope>test</scope></dependency>
     <!-- For seeds and planted mistakes. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>

@@ -1,0 +1,2 @@
+/** The gateway for DynamoDB clients. */
+package dev.quorate.dynamodb;

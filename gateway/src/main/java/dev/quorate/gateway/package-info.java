@@ -1,0 +1,2 @@
+/** What the gateways for Redis and DynamoDB share. */
+package dev.quorate.gateway;
