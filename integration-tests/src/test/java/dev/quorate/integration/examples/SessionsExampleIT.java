@@ -91,8 +91,8 @@ final class SessionsExampleIT {
     }
 
     @Test
-    void theDjangoExampleAndTheTestsOfRedisLibrariesPassRuff() throws Exception {
-        String checks = "for folder in examples/django integration-tests/redis-clients/python; do"
+    void theDjangoExampleAndTheTestsOfOutsideLibrariesPassRuff() throws Exception {
+        String checks = "for folder in examples/django integration-tests/redis-clients/python integration-tests/dynamodb-clients/python; do"
                 + " cd \"$REPOSITORY/$folder\"; ruff check --no-cache; ruff format --no-cache --check; done";
         assertThat(said(checks)).contains("All checks passed");
     }

@@ -1,0 +1,1 @@
+. "$here/../redis-clients/go/suite.sh"

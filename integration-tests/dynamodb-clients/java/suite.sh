@@ -1,0 +1,1 @@
+. "$here/../redis-clients/java/suite.sh"

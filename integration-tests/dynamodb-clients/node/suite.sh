@@ -1,0 +1,1 @@
+. "$here/../redis-clients/node/suite.sh"
