@@ -20,6 +20,11 @@ public final class IndexQuery<T> implements Iterable<ScanEntry<T>> {
         return begin.get().iterator();
     }
 
+    /** Begins anew, for {@link Query#nextPageAsync}. */
+    public Query<T> cursor() {
+        return begin.get();
+    }
+
     /** Lazy and sequential. */
     public Stream<ScanEntry<T>> stream() {
         return begin.get().stream();

@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -104,6 +105,33 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
         return StreamSupport.stream(spliterator(), false);
     }
 
+    /**
+     * The entries of one more request, without blocking. They may be none before the end, which {@link #isComplete()} shows. Do not use the query until the future
+     * is done. If it fails, the position stays.
+     *
+     * @param keys lowers the page size
+     * @param timeout replaces that of the options; null for the client's
+     */
+    public CompletableFuture<List<ScanEntry<T>>> nextPageAsync(int keys, @Nullable Duration timeout) {
+        Options.checkPageSize(keys);
+        Options.checkTimeout(timeout);
+        if (after == null || page.hasNext()) {
+            return CompletableFuture.completedFuture(giveRest());
+        }
+        return CallFuture.mapped(
+                read(after, Math.min(wanted, keys), timeout, false),
+                response -> {
+                    turnTo(response);
+                    return giveRest();
+                },
+                engine);
+    }
+
+    /** Whether all entries have been given. */
+    public boolean isComplete() {
+        return after == null && !page.hasNext();
+    }
+
     static void requireLimit(long limit) {
         if (limit == QueryOptions.NO_LIMIT) {
             throw new IllegalArgumentException(
@@ -165,11 +193,10 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
             result.complete(answer.get());
             return;
         }
-        var unused = read(after, false)
+        var unused = read(after, wanted, options.timeout(), false)
                 .thenCompose(response -> {
                     turnTo(response);
-                    return work.apply(
-                            response.getEntriesList().stream().map(this::give).toList());
+                    return work.apply(giveRest());
                 })
                 .thenRun(() -> nextPage(work, answer, result))
                 .whenComplete((none, failure) -> {
@@ -187,16 +214,16 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
                 return false;
             }
             waiting.refuseLoopThread();
-            turnTo(waiting.await(read(after, true), options.timeout(), false));
+            turnTo(waiting.await(read(after, wanted, options.timeout(), true), options.timeout(), false));
         }
         return true;
     }
 
-    private CompletableFuture<QueryResponse> read(ByteString behind, boolean mayBlock) {
+    private CompletableFuture<QueryResponse> read(ByteString behind, long keys, @Nullable Duration timeout, boolean mayBlock) {
         long nowNanos = engine.nanos();
         Call<QueryResponse> call;
         try {
-            call = calls.behind(behind, wanted, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
+            call = calls.behind(behind, keys, nowNanos, engine.deadlineNanos(nowNanos, timeout));
         } catch (QuorateException tooLarge) {
             return CompletableFuture.failedFuture(tooLarge);
         }
@@ -211,6 +238,13 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
         wanted -= response.getCount() + response.getEntriesCount();
         rest = response.getResumeAfter();
         after = wanted <= 0 || rest.isEmpty() ? null : rest;
+    }
+
+    private List<ScanEntry<T>> giveRest() {
+        List<ScanEntry<T>> entries = new ArrayList<>();
+        page.forEachRemaining(entry -> entries.add(give(entry)));
+        page = Collections.emptyIterator();
+        return Collections.unmodifiableList(entries);
     }
 
     private ScanEntry<T> give(ScanResponse.Entry entry) {

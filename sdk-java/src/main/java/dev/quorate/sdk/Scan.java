@@ -8,11 +8,13 @@ import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.sdk.routing.KeySlots;
 import dev.quorate.sdk.routing.Ring;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,9 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
     private final Engine engine;
     private final Waiting waiting;
     private final ValueShape<T> shape;
-    private final ScanOptions options;
+
+    /** Before the first page, a hash range takes the place of their key to continue after. */
+    private ScanOptions options;
 
     /** Null before the first page. */
     private @Nullable KeyOrder order;
@@ -131,18 +135,44 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
      * @return how many entries {@code next()} can give without a further page. That may be 0 before the end, which {@link #nextHash()} shows
      */
     public int readPage() {
-        ByteString token = nextPageToken;
-        if (nextIndex == page.size() && token != null) {
-            ScanResponse response = read(token);
-            if (order == null) {
-                order = keyOrder();
+        if (needsPage()) {
+            waiting.refuseLoopThread();
+            long deadlineNanos = engine.deadlineNanos(engine.nanos(), options.timeout());
+            if (options.afterKey() != null) {
+                passAfterKey(waiting.await(presentRing(deadlineNanos, true), options.timeout(), false));
             }
-            nextIndex = givenEarlier(response.getEntriesList(), order);
-            page = response.getEntriesList();
-            pageToken = token;
-            nextPageToken = response.getNextPageToken().isEmpty() ? null : response.getNextPageToken();
+            if (needsPage()) {
+                turnTo(waiting.await(read(options, deadlineNanos, true), options.timeout(), false));
+            }
         }
         return page.size() - nextIndex;
+    }
+
+    /**
+     * The entries of one more page, without blocking. They may be none before the end, which {@link #isComplete()} shows. Do not use the scan until the future
+     * is done. If it fails, the position stays.
+     *
+     * @param keys replaces the page size, as the timeout replaces that of the options
+     */
+    public CompletableFuture<List<ScanEntry<T>>> nextPageAsync(int keys, @Nullable Duration timeout) {
+        Options.checkPageSize(keys);
+        Options.checkTimeout(timeout);
+        long deadlineNanos = engine.deadlineNanos(engine.nanos(), timeout);
+        if (!needsPage() || options.afterKey() == null) {
+            return restOfPage(keys, deadlineNanos);
+        }
+        return CallFuture.composed(
+                presentRing(deadlineNanos, false),
+                ring -> {
+                    passAfterKey(ring);
+                    return restOfPage(keys, deadlineNanos);
+                },
+                engine);
+    }
+
+    /** Whether all entries have been given. */
+    public boolean isComplete() {
+        return nextIndex == page.size() && nextPageToken == null;
     }
 
     /**
@@ -152,7 +182,7 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
      * @throws IllegalStateException before the first page
      */
     public Optional<byte[]> nextHash() {
-        if (nextIndex == page.size() && nextPageToken == null) {
+        if (isComplete()) {
             return Optional.empty();
         }
         if (order == null) {
@@ -175,19 +205,66 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
         return true;
     }
 
-    private ScanResponse read(ByteString token) {
-        waiting.refuseLoopThread();
-        ScanRequest request = options.request(shape.bucket(), token);
-        long nowNanos = engine.nanos();
-        ScanCall call = new ScanCall(
-                engine, request, order == null, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
-        engine.submit(call, request.getSerializedSize(), true);
-        return waiting.await(call.result, options.timeout(), false);
+    private boolean needsPage() {
+        return nextIndex == page.size() && nextPageToken != null;
     }
 
-    /** From the topology that the first page has refreshed. */
-    private KeyOrder keyOrder() {
-        Ring ring = engine.ring();
+    private CompletableFuture<List<ScanEntry<T>>> restOfPage(int keys, long deadlineNanos) {
+        if (!needsPage()) {
+            return CompletableFuture.completedFuture(giveRest());
+        }
+        return CallFuture.composed(
+                read(options.withPageSize(keys), deadlineNanos, false),
+                response -> {
+                    turnTo(response);
+                    return CompletableFuture.completedFuture(giveRest());
+                },
+                engine);
+    }
+
+    private List<ScanEntry<T>> giveRest() {
+        List<ScanEntry<T>> rest = page.subList(nextIndex, page.size()).stream().map(this::give).toList();
+        page = List.of();
+        nextIndex = 0;
+        return rest;
+    }
+
+    private CompletableFuture<Ring> presentRing(long deadlineNanos, boolean mayBlock) {
+        PlacementCall call = new PlacementCall(engine, shape.bucket(), engine.nanos(), deadlineNanos);
+        engine.submit(call, 0, mayBlock);
+        return call.result;
+    }
+
+    private void passAfterKey(Ring ring) {
+        KeyOrder known = keyOrder(ring);
+        ScanOptions rest = options.behind(known.hashOf(requireNonNull(options.afterKey())));
+        order = known;
+        if (rest == null) {
+            nextPageToken = null;
+        } else {
+            options = rest;
+        }
+    }
+
+    private CompletableFuture<ScanResponse> read(ScanOptions ofPage, long deadlineNanos, boolean mayBlock) {
+        ScanRequest request = ofPage.request(shape.bucket(), requireNonNull(nextPageToken));
+        ScanCall call = new ScanCall(engine, request, order == null, engine.nanos(), deadlineNanos);
+        engine.submit(call, request.getSerializedSize(), mayBlock);
+        return call.result;
+    }
+
+    private void turnTo(ScanResponse response) {
+        if (order == null) {
+            order = keyOrder(engine.ring());
+        }
+        nextIndex = givenEarlier(response.getEntriesList(), order);
+        page = response.getEntriesList();
+        pageToken = requireNonNull(nextPageToken);
+        nextPageToken = response.getNextPageToken().isEmpty() ? null : response.getNextPageToken();
+    }
+
+    /** @param ring of a topology that this scan has refreshed */
+    private KeyOrder keyOrder(@Nullable Ring ring) {
         Ring.BucketPlacement bucket = EntryKey.placementIn(ring, shape.bucket());
         if (ring == null || bucket == null) {
             throw new QuorateException(

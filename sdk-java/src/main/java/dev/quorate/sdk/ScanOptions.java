@@ -7,12 +7,14 @@ import dev.quorate.proto.kv.v1.ScanRequest;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Which keys a {@link Scan} gives, and how it reads them. Immutable. */
 public final class ScanOptions {
     /** All keys from the first, with all their values, at the bucket's R. */
-    public static final ScanOptions DEFAULT = new ScanOptions(ScanRequest.getDefaultInstance(), null, ScanToken.START);
+    public static final ScanOptions DEFAULT = new ScanOptions(ScanRequest.getDefaultInstance(), null, ScanToken.START, null);
 
     private static final int HASH_BYTES = 16;
 
@@ -21,11 +23,13 @@ public final class ScanOptions {
 
     private final @Nullable Duration timeout;
     private final ScanToken start;
+    private final @Nullable ByteString afterKey;
 
-    private ScanOptions(ScanRequest request, @Nullable Duration timeout, ScanToken start) {
+    private ScanOptions(ScanRequest request, @Nullable Duration timeout, ScanToken start, @Nullable ByteString afterKey) {
         this.request = request;
         this.timeout = timeout;
         this.start = start;
+        this.afterKey = afterKey;
     }
 
     /** Only keys that begin with it. Nodes still read the whole bucket, unless the prefix contains the bucket's separator. */
@@ -97,12 +101,49 @@ public final class ScanOptions {
     /** The deadline of each page, retries included. Null for the client's. */
     public ScanOptions withTimeout(@Nullable Duration timeout) {
         Options.checkTimeout(timeout);
-        return new ScanOptions(request, timeout, start);
+        return new ScanOptions(request, timeout, start, afterKey);
     }
 
     /** Continues an earlier scan after the last key that it gave; see {@link Scan#token()}. */
     public ScanOptions withResumeAfter(ScanToken token) {
-        return new ScanOptions(request, timeout, requireNonNull(token, "token"));
+        return new ScanOptions(request, timeout, requireNonNull(token, "token"), afterKey);
+    }
+
+    /**
+     * Only keys that a scan gives after this one, which need not exist. It continues a scan whose last key is known, but not its token. If the key lies outside
+     * the hash range, the scan fails with {@code REQUEST_INVALID}, and with {@code afterKey} as the detail {@code field}.
+     */
+    public ScanOptions withAfterKey(String key) {
+        return withAfterKey(Bucket.utf8(key));
+    }
+
+    public ScanOptions withAfterKey(byte[] key) {
+        return new ScanOptions(request, timeout, start, ByteString.copyFrom(requireNonNull(key, "key")));
+    }
+
+    @Nullable
+    ByteString afterKey() {
+        return afterKey;
+    }
+
+    /** With the rest of the hash range in place of the key that has this hash; null if nothing is left. */
+    @Nullable
+    ScanOptions behind(byte[] keyHash) {
+        BigInteger hash = new BigInteger(1, keyHash);
+        BigInteger last = request.getLastHash().isEmpty() ? firstOfPart(1, 1).subtract(BigInteger.ONE) : new BigInteger(1, request.getLastHash().toByteArray());
+        if (hash.compareTo(new BigInteger(1, request.getFirstHash().toByteArray())) < 0 || hash.compareTo(last) > 0) {
+            throw new QuorateException(
+                    QuorateException.Reason.REQUEST_INVALID,
+                    "the key to continue after lies outside the scan's hash range; nothing was sent. Pass a key that this part has given",
+                    false,
+                    false,
+                    List.of(),
+                    Map.of("field", "afterKey"),
+                    null);
+        }
+        return hash.equals(last)
+                ? null
+                : new ScanOptions(request.toBuilder().setFirstHash(bytes(hash.add(BigInteger.ONE))).build(), timeout, start, null);
     }
 
     ScanRequest request(String bucket, ByteString pageToken) {
@@ -127,7 +168,7 @@ public final class ScanOptions {
     }
 
     private ScanOptions with(ScanRequest.Builder changed) {
-        return new ScanOptions(changed.build(), timeout, start);
+        return new ScanOptions(changed.build(), timeout, start, afterKey);
     }
 
     private static BigInteger firstOfPart(int index, int count) {

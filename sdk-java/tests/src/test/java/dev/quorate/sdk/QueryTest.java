@@ -65,6 +65,18 @@ class QueryTest {
     }
 
     @Test
+    void givesSinglePagesWithoutBlocking() {
+        Query<String> query = bucket.query("chat/");
+
+        assertThat(keys(query.nextPageAsync(4, null).join())).isEqualTo(KEYS.subList(0, 4));
+        assertThat(query.isComplete()).isFalse();
+        assertThat(keys(query.nextPageAsync(100, null).join())).isEqualTo(KEYS.subList(4, 10));
+        assertThat(query.isComplete()).isTrue();
+        assertThat(query.nextPageAsync(100, null).join()).isEmpty();
+        assertThat(requests()).extracting(QueryRequest::getLimit).containsExactlyInAnyOrder(4, 100);
+    }
+
+    @Test
     void anotherLoopContinuesAfterABreakAndIsEmptyWithOneWarningAfterTheEnd() {
         Logger log = (Logger) LoggerFactory.getLogger(QuorateClient.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();

@@ -111,6 +111,49 @@ class ScanTest {
     }
 
     @Test
+    void continuesAfterAKeyThatNeedNotExistAnyMore() {
+        List<String> all = keys(bucket.scan());
+
+        for (int i = 0; i < all.size(); i++) {
+            if (i % 2 == 0) {
+                bucket.delete(all.get(i));
+            }
+            assertThat(keys(bucket.scan(SMALL_PAGES.withAfterKey(all.get(i))))).isEqualTo(all.subList(i + 1, all.size()));
+        }
+    }
+
+    @Test
+    void theKeyToContinueAfterMustLieInTheHashRange() {
+        List<String> lower = keys(bucket.scan(SMALL_PAGES.withPart(0, 2)));
+        Scan<String> upper = bucket.scan(SMALL_PAGES.withPart(1, 2));
+        String firstOfUpper = upper.iterator().next().key();
+
+        assertThat(keys(bucket.scan(SMALL_PAGES.withPart(0, 2).withAfterKey(lower.get(0))))).isEqualTo(lower.subList(1, lower.size()));
+        assertThat(bucket.scan(SMALL_PAGES.withHashRange(new byte[16], upper.lastHash()).withAfterKey(firstOfUpper))).isEmpty();
+        for (ScanOptions outside : List.of(
+                SMALL_PAGES.withPart(0, 2).withAfterKey(firstOfUpper), SMALL_PAGES.withPart(1, 2).withAfterKey(lower.get(0)))) {
+            assertThatThrownBy(bucket.scan(outside)::readPage)
+                    .isInstanceOfSatisfying(QuorateException.class, refused -> assertThat(refused.details()).containsEntry("field", "afterKey"));
+        }
+    }
+
+    @Test
+    void givesSinglePagesWithoutBlocking() {
+        List<String> all = keys(bucket.scan());
+        Scan<String> scan = bucket.scan(ScanOptions.DEFAULT.withAfterKey(all.get(2)));
+        List<String> found = new ArrayList<>();
+
+        while (!scan.isComplete()) {
+            List<ScanEntry<String>> page = scan.nextPageAsync(4, null).join();
+            assertThat(page).hasSizeLessThanOrEqualTo(4);
+            page.forEach(entry -> found.add(entry.key()));
+        }
+
+        assertThat(found).isEqualTo(all.subList(3, all.size()));
+        assertThat(scan.nextPageAsync(4, null).join()).isEmpty();
+    }
+
+    @Test
     void aPageTokenOfAnotherFormGivesNoHash() {
         for (String token : List.of("02" + "00".repeat(32), "01" + "00".repeat(33))) {
             assertThatThrownBy(() -> ScanToken.firstHashOf(ByteString.fromHex(token)))
