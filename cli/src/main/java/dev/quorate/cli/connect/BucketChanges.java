@@ -5,7 +5,10 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.admin.v1.CreateBucketRequest;
+import dev.quorate.proto.admin.v1.CreateIndexRequest;
 import dev.quorate.proto.admin.v1.DropBucketRequest;
+import dev.quorate.proto.admin.v1.DropIndexRequest;
+import dev.quorate.proto.admin.v1.Index;
 import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.ListBucketsRequest;
 import dev.quorate.proto.admin.v1.UpdateBucketRequest;
@@ -47,6 +50,29 @@ public final class BucketChanges {
         return node.buckets()
                 .listBuckets(ListBucketsRequest.getDefaultInstance())
                 .getBucketsList();
+    }
+
+    /** The buckets of each reachable node that answers. It fails if none does. */
+    public static List<List<Bucket>> listAtReachable(AdminConnection admin) {
+        List<List<Bucket>> lists = new ArrayList<>();
+        CommandFailure last = null;
+        for (Topology.Node node : reachable(admin)) {
+            try {
+                lists.add(admin.callAt(node.getAdminAddress(), BucketChanges::listAt));
+            } catch (CommandFailure silent) {
+                last = silent;
+            }
+        }
+        if (lists.isEmpty() && last != null) {
+            throw last;
+        }
+        return lists.isEmpty() ? List.of(list(admin)) : lists;
+    }
+
+    private static List<Topology.Node> reachable(AdminConnection admin) {
+        return admin.topology().getNodesList().stream()
+                .filter(Topology.Node::getReachable)
+                .toList();
     }
 
     public static Bucket named(AdminConnection admin, String name) {
@@ -110,14 +136,36 @@ public final class BucketChanges {
         change(admin, stubs -> stubs.buckets().dropBucket(request));
     }
 
+    public static Index createIndex(AdminConnection admin, String bucket, Index definition) {
+        Levels.requireIndexes(admin.topology());
+        CreateIndexRequest request = CreateIndexRequest.newBuilder()
+                .setBucket(bucket)
+                .setIndex(definition)
+                .build();
+        return changeIndex(admin, stubs -> stubs.buckets().createIndex(request)).getIndex();
+    }
+
+    /** As {@link #drop}. */
+    public static void dropIndex(AdminConnection admin, String bucket, Index index) {
+        DropIndexRequest request = DropIndexRequest.newBuilder()
+                .setBucket(bucket)
+                .setName(index.getName())
+                .setId(index.getId())
+                .build();
+        changeIndex(admin, stubs -> stubs.buckets().dropIndex(request));
+    }
+
+    public static <T> T changeIndex(AdminConnection admin, ClusterConnection.Call<T> call) {
+        return admin.change(
+                call, "see 'kvctl index ls'. It needs a majority of the voters: see 'kvctl cluster status'");
+    }
+
     /** @return the reachable nodes that do not know the bucket with these settings at the end of the time limit, or do not answer */
     public static List<String> awaitNodes(AdminConnection admin, Bucket bucket, Duration patience)
             throws InterruptedException {
         return awaitNodes(
                 admin,
-                admin.topology().getNodesList().stream()
-                        .filter(Topology.Node::getReachable)
-                        .toList(),
+                reachable(admin),
                 buckets -> buckets.stream()
                         .anyMatch(known -> known.getId() == bucket.getId()
                                 && known.getSettings().equals(bucket.getSettings())),

@@ -2,13 +2,9 @@ package dev.quorate.cli.index;
 
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
-import dev.quorate.cli.connect.ClusterConnection;
-import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
-import dev.quorate.proto.admin.v1.CreateIndexRequest;
-import dev.quorate.proto.admin.v1.DropIndexRequest;
 import dev.quorate.proto.admin.v1.Index;
 import dev.quorate.proto.admin.v1.RebuildIndexRequest;
 import java.util.List;
@@ -39,14 +35,7 @@ record BucketIndex(String bucket, Index index) {
     }
 
     static BucketIndex create(AdminConnection admin, String bucket, Index definition) {
-        Levels.requireIndexes(admin.topology());
-        CreateIndexRequest request = CreateIndexRequest.newBuilder()
-                .setBucket(bucket)
-                .setIndex(definition)
-                .build();
-        return new BucketIndex(
-                bucket,
-                change(admin, stubs -> stubs.buckets().createIndex(request)).getIndex());
+        return new BucketIndex(bucket, BucketChanges.createIndex(admin, bucket, definition));
     }
 
     BucketIndex rebuild(AdminConnection admin) {
@@ -57,21 +46,11 @@ record BucketIndex(String bucket, Index index) {
                 .build();
         return new BucketIndex(
                 bucket,
-                change(admin, stubs -> stubs.buckets().rebuildIndex(request)).getIndex());
+                BucketChanges.changeIndex(admin, stubs -> stubs.buckets().rebuildIndex(request)).getIndex());
     }
 
     void drop(AdminConnection admin) {
-        DropIndexRequest request = DropIndexRequest.newBuilder()
-                .setBucket(bucket)
-                .setName(index.getName())
-                .setId(index.getId())
-                .build();
-        change(admin, stubs -> stubs.buckets().dropIndex(request));
-    }
-
-    private static <T> T change(AdminConnection admin, ClusterConnection.Call<T> call) {
-        return admin.change(
-                call, "see 'kvctl index ls'. It needs a majority of the voters: see 'kvctl cluster status'");
+        BucketChanges.dropIndex(admin, bucket, index);
     }
 
     /** The index with this id. A node that has not heard of a rebuild still lists the old index as ready. */
