@@ -61,25 +61,29 @@ public final class Expressions {
         }
     }
 
-    private static final Expressions NONE = new Expressions(null, null, null, null, false);
+    /** Those of a call that has none. */
+    public static final Expressions NONE = new Expressions(null, null, null, null, false, 0);
 
     private final @Nullable Condition condition;
     private final @Nullable Update update;
     private final @Nullable KeyCondition keyCondition;
     private final @Nullable Projection projection;
     private final boolean legacy;
+    private final long memoryBytes;
 
     private Expressions(
             @Nullable Condition condition,
             @Nullable Update update,
             @Nullable KeyCondition keyCondition,
             @Nullable Projection projection,
-            boolean legacy) {
+            boolean legacy,
+            long memoryBytes) {
         this.condition = condition;
         this.update = update;
         this.keyCondition = keyCondition;
         this.projection = projection;
         this.legacy = legacy;
+        this.memoryBytes = memoryBytes;
     }
 
     /** @param request the structure that has the expressions and their placeholders */
@@ -120,8 +124,8 @@ public final class Expressions {
     }
 
     private static Expressions parse(Parameters request, Call call, List<String> present) {
-        Placeholders placeholders = new Placeholders(
-                request, call != Call.GET && call != Call.TRANSACT_GET, new ValueReader(MAX_VALUE_BYTES, TOO_LARGE));
+        ValueReader reader = new ValueReader(MAX_VALUE_BYTES, TOO_LARGE);
+        Placeholders placeholders = new Placeholders(request, call != Call.GET && call != Call.TRANSACT_GET, reader);
         Condition condition = null;
         Update update = null;
         KeyCondition keyCondition = null;
@@ -141,11 +145,12 @@ public final class Expressions {
             }
         }
         placeholders.checkAllUsed();
-        return new Expressions(condition, update, keyCondition, projection, false);
+        return new Expressions(condition, update, keyCondition, projection, false, reader.memoryBytes());
     }
 
     private static Expressions convert(Parameters request, Call call) {
-        LegacyParameters legacy = new LegacyParameters(request, new ValueReader(MAX_VALUE_BYTES, TOO_LARGE));
+        ValueReader reader = new ValueReader(MAX_VALUE_BYTES, TOO_LARGE);
+        LegacyParameters legacy = new LegacyParameters(request, reader);
         Condition condition = switch (call) {
             case PUT_OR_DELETE, UPDATE -> legacy.condition(LegacyParameters.EXPECTED);
             case QUERY -> legacy.condition(LegacyParameters.QUERY_FILTER);
@@ -157,7 +162,13 @@ public final class Expressions {
                 call == Call.UPDATE ? legacy.update() : null,
                 call == Call.QUERY ? legacy.keyCondition() : null,
                 call.legacy.contains(LegacyParameters.PROJECTION) ? legacy.projection() : null,
-                true);
+                true,
+                reader.memoryBytes());
+    }
+
+    /** An estimate for its names and values, which may need several times the memory of their JSON. */
+    public long memoryBytes() {
+        return memoryBytes;
     }
 
     /** The condition of a write, or the filter of a query or a scan; null if there is none. */

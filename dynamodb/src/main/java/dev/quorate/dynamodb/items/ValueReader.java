@@ -30,14 +30,25 @@ public final class ValueReader {
     private static final String TYPE_NAME = "AttributeValue";
     private static final String ONE_TYPE = "must contain exactly one of the supported datatypes";
 
+    /** The JSON of a stored item has no room for more, since a member of a set takes at least four bytes. */
+    private static final int MAX_PARTS = 1 << 18;
+
+    /** About what the objects of one part need. */
+    private static final int PART_BYTES = 64;
+
     private final String tooLarge;
+    private final int maxBytes;
     private int bytesLeft;
+
+    /** Values, names and members of sets. Each may count as only one byte, or as none. */
+    private int parts;
 
     /**
      * @param maxBytes for all values together, as DynamoDB counts sizes
      * @param tooLarge the message beyond that
      */
     public ValueReader(int maxBytes, String tooLarge) {
+        this.maxBytes = maxBytes;
         this.bytesLeft = maxBytes;
         this.tooLarge = tooLarge;
     }
@@ -63,8 +74,10 @@ public final class ValueReader {
     /** {@link Json#read} may begin again, and the first attempt must not count then. */
     private <T> Function<JsonParser, T> repeatable(Function<JsonParser, T> reader) {
         int bytesBefore = bytesLeft;
+        int partsBefore = parts;
         return parser -> {
             bytesLeft = bytesBefore;
+            parts = partsBefore;
             return reader.apply(parser);
         };
     }
@@ -75,6 +88,14 @@ public final class ValueReader {
         if (bytesLeft < 0) {
             throw validation(tooLarge);
         }
+        if (++parts > MAX_PARTS) {
+            throw validation("Quorate takes at most " + MAX_PARTS + " values and names in an item, or in the expressions of a call; keep many small elements in a string or a binary instead");
+        }
+    }
+
+    /** An estimate for all that it has read. */
+    public long memoryBytes() {
+        return (long) maxBytes - bytesLeft + (long) PART_BYTES * parts;
     }
 
     /** Returns the name, which any attribute and any key of a map needs. */
@@ -201,7 +222,7 @@ public final class ValueReader {
         count(AttributeValue.DOCUMENT_BYTES);
         List<AttributeValue> elements = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            count(AttributeValue.ELEMENT_BYTES);
+            bytesLeft -= AttributeValue.ELEMENT_BYTES;
             elements.add(value(parser, level));
         }
         return new ListValue(elements);

@@ -1,9 +1,12 @@
 package dev.quorate.dynamodb.requests;
 
+import static dev.quorate.dynamodb.requests.DynamoException.invalidParameter;
+import static dev.quorate.dynamodb.requests.DynamoException.validation;
 import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** An error for the client. It is an ordinary answer, which a false condition gives too, so it has no stack trace. */
 public final class DynamoException extends RuntimeException {
@@ -11,6 +14,13 @@ public final class DynamoException extends RuntimeException {
     private static final int MAX_MESSAGE_CHARS = 8192;
 
     private static final Json.Content NO_MEMBERS = json -> {};
+
+    private record OldItem(Json.@Nullable Content item) implements Json.Content {
+        @Override
+        public void writeTo(JsonGenerator json) {
+            Json.writeMember(json, "Item", item);
+        }
+    }
 
     private final ErrorType type;
     private final transient Json.Content members;
@@ -39,7 +49,7 @@ public final class DynamoException extends RuntimeException {
         return new DynamoException(
                 ErrorType.CONDITIONAL_CHECK_FAILED,
                 CancellationReason.CONDITION_FAILED,
-                json -> Json.writeMember(json, "Item", item));
+                new OldItem(item));
     }
 
     /** @param reasons one for each action, in their order */
@@ -60,6 +70,11 @@ public final class DynamoException extends RuntimeException {
         int kept = MAX_MESSAGE_CHARS / 4;
         return message.substring(0, message.offsetByCodePoints(0, kept)) + "..."
                 + message.substring(message.offsetByCodePoints(message.length(), -kept));
+    }
+
+    /** The old item of a false condition, if it exists and the request has asked for it. */
+    public Json.@Nullable Content item() {
+        return members instanceof OldItem old ? old.item() : null;
     }
 
     public ErrorType type() {
