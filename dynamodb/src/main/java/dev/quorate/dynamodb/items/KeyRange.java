@@ -17,6 +17,8 @@ public record KeyRange(
         @Nullable Bound lower,
         @Nullable Bound upper,
         @Nullable Scalar prefix) {
+    private static final String ONE_ROW = "The query can return at most one row and cannot be restarted";
+
     public record Bound(Scalar value, boolean inclusive) {}
 
     public KeyRange {
@@ -49,14 +51,21 @@ public record KeyRange(
             return;
         }
         int sortStart = keys.partition().size();
+        if (!key.subList(0, sortStart - 1).equals(equal.subList(0, sortStart - 1))) {
+            throw validation(ONE_ROW);
+        }
         if (!key.subList(sortStart, equal.size()).equals(equal.subList(sortStart, equal.size()))
                 || !isWithinBounds(key)) {
             throw validation("The provided starting key does not match the range key predicate");
         }
+        // Only in a table without a sort key is the whole starting key one attribute.
+        if (start.attributes().size() == 1) {
+            throw validation("The provided exclusive start key is invalid");
+        }
         boolean limitsSortKey = equal.size() > sortStart || lower != null || upper != null || prefix != null;
         throw validation(
                 limitsSortKey
-                        ? "The query can return at most one row and cannot be restarted"
+                        ? ONE_ROW
                         : "The provided starting key is outside query boundaries based on provided conditions");
     }
 }

@@ -19,8 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -60,7 +62,8 @@ public final class MemoryPages implements Pages {
             return (entries, timeout) -> CompletableFuture.failedFuture(new Refusal(Refusal.Kind.NO_BUCKET, "INDEX_NOT_FOUND", "no such index"));
         }
         KeySchema keys = new KeySchema(attributesOf(index.getPartitionList()), attributesOf(index.getSortList()));
-        Function<Entry, Item> item = entry -> Item.fromStored(entry.value().bytes());
+        Map<Value, Item> parsed = new HashMap<>();
+        Function<Entry, Item> item = entry -> parsed.computeIfAbsent(entry.value(), value -> Item.fromStored(value.bytes()));
         Comparator<Entry> order = (first, second) ->
                 Arrays.compare(keys.valuesOf(item.apply(first)).toArray(AttributeValue.Scalar[]::new), keys.valuesOf(item.apply(second)).toArray(AttributeValue.Scalar[]::new));
         return cursor(
