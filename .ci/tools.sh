@@ -4,6 +4,7 @@ tools=$PWD/target/tools
 PATH=$tools/usr/bin:$PATH:/usr/sbin:/sbin:$PWD/benchmarks/target/peers/bin
 jdk=${JAVA_HOME:+$JAVA_HOME/bin/}
 valkey_version=$(<benchmarks/valkey-version)
+dynoxide_version=$(<benchmarks/dynoxide-version)
 
 # Prints the Debian packages of the tools that are missing.
 missing_packages() {
@@ -54,6 +55,22 @@ has_valkey() {
     [[ $(valkey-server --version 2>/dev/null) == *" v=$valkey_version "* ]]
 }
 
+# The emulator with which the DynamoDB gateway is compared. The known differences are those of one version of its crate, which the program does not print.
+# Even a lightly optimised build takes minutes, so all checkouts share one in the cache.
+install_dynoxide() {
+    local folder=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/dynoxide-$dynoxide_version
+    if [ ! -x "$folder/bin/dynoxide" ]; then
+        echo "Building dynoxide $dynoxide_version, which takes several minutes."
+        has cargo || from_conda rust cargo rustc
+        CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16 \
+            cargo install -q dynoxide-rs --version "$dynoxide_version" --locked --root "$folder" \
+            --no-default-features --features native-sqlite,http-server,cli || return 0
+    fi
+    mkdir -p "$tools/usr/bin"
+    ln -sf "$folder/bin/dynoxide" "$tools/usr/bin/"
+    hash -r
+}
+
 # Usage: from_conda PACKAGE[==VERSION] PROGRAM...
 # Installs the package into a folder of its own. Only the named programs are linked, since the folder may also have others, such as an openssl.
 from_conda() {
@@ -84,6 +101,7 @@ install_from_debian() {
     has_redis || { apt_get install -y --no-install-recommends redis-tools >/dev/null && mkdir -p "$tools/usr/bin" && ln -sf /usr/bin/redis-check-rdb "$tools/usr/bin/redis-server"; }
 }
 
+# Usage: need_tools SUITE...
 # Installs what it can, and ends the script if anything is still missing.
 need_tools() {
     mkdir -p "$tools"
@@ -99,6 +117,7 @@ need_tools() {
     has actionlint || from_conda actionlint actionlint
     has grpcurl || from_conda grpcurl grpcurl
     ! has micromamba || benchmarks/fetch etcd
+    [[ " $* " != *' gateway '* ]] || install_dynoxide
     local missing
     missing=$(
         missing_packages
@@ -110,6 +129,7 @@ need_tools() {
         has_valkey || echo "valkey-server $valkey_version"
         has kube-apiserver || echo kubernetes-server
         has helm || echo helm
+        [[ " $* " != *' gateway '* ]] || [ -x "$tools/usr/bin/dynoxide" ] || echo "dynoxide $dynoxide_version"
         has actionlint || echo actionlint
         has grpcurl || echo grpcurl
         has_kubectl || echo 'kubectl 1.24 or newer'

@@ -62,7 +62,7 @@ jobs:
             /root/.m2
             /root/.cache/quorate
             ~/.cache/quorate
-          key: suite-${{ matrix.suite }}-${{ hashFiles('pom.xml', 'integration-tests/upgrade-from') }}
+          key: suite-${{ matrix.suite }}-${{ hashFiles('pom.xml', 'integration-tests/upgrade-from', 'benchmarks/dynoxide-version') }}
           restore-keys: |
             suite-${{ matrix.suite }}-
             suite-base-
