@@ -25,6 +25,9 @@ final class PageReader {
     /** A page that fails this close to the deadline has probably only lacked time. */
     private static final Duration MIN_PAGE_TIME = Duration.ofSeconds(1);
 
+    /** A filter may search a large constant for each item, so the other clients get the loop after this time. */
+    private static final Duration MAX_TURN = Duration.ofMillis(10);
+
     /** Most queries find few items, and the SDK sends a request for at most so many on its stream, which is faster. */
     private static final int FIRST_ENTRIES = 128;
 
@@ -35,6 +38,9 @@ final class PageReader {
     private final Deadline deadline;
     private final CompletableFuture<Json.Content> answer = new CompletableFuture<>();
     private boolean resumesByTableKey;
+
+    /** Whether the node's last page had items that are not in the index. The limit then says little about how many to ask for. */
+    private boolean skipped;
 
     /** Where a further call would go on; null before the first item. */
     private @Nullable StoredItem last;
@@ -59,42 +65,56 @@ final class PageReader {
     }
 
     private void ask(int entries) {
-        var unused = cursor.next(entries, deadline.timeout()).whenComplete((page, failure) -> exchange.loop().execute(() -> {
-            try {
-                if (failure == null) {
-                    add(page);
-                } else {
-                    failed(failure);
-                }
-            } catch (RuntimeException error) {
-                answer.completeExceptionally(error);
+        skipped = false;
+        var unused = cursor.next(entries, deadline.timeout()).whenComplete((page, failure) -> later(() -> {
+            if (failure == null) {
+                add(page, 0);
+            } else {
+                failed(failure);
             }
         }));
     }
 
-    private void add(Pages.Page page) {
+    private void later(Runnable work) {
+        exchange.loop().execute(() -> {
+            try {
+                work.run();
+            } catch (RuntimeException error) {
+                answer.completeExceptionally(error);
+            }
+        });
+    }
+
+    private void add(Pages.Page page, int first) {
         exchange.requireClient();
-        boolean skipped = false;
-        for (byte[] value : page.values()) {
-            StoredItem item = StoredItem.of(value);
-            long heldBytes = result.jsonBytes();
-            boolean counts = result.add(item);
-            exchange.holdAnswer(result.jsonBytes() - heldBytes);
-            skipped |= !counts;
-            if (counts || resumesByTableKey) {
-                last = item;
-            }
-            if (result.isFull()) {
-                stop();
-                return;
-            }
+        Deadline turn = new Deadline(exchange.loop(), MAX_TURN.toNanos());
+        int next = first;
+        while (next < page.values().size() && !result.isFull() && (next == first || turn.leftNanos() > 0)) {
+            add(StoredItem.of(page.values().get(next++)));
         }
-        if (page.isLast()) {
+        int rest = next;
+        boolean isUsedUp = rest == page.values().size();
+        if (result.isFull()) {
+            stop();
+        } else if (isUsedUp && page.isLast()) {
             answer.complete(result.answer(null));
         } else if (deadline.leftNanos() <= 0) {
             stop();
-        } else {
+        } else if (isUsedUp) {
             ask(skipped ? Pages.MAX_ENTRIES : Math.min(result.itemsLeft(), Pages.MAX_ENTRIES));
+        } else {
+            // A timer, since the loop may run all its plain tasks before it looks at a socket.
+            exchange.loop().after(1, () -> later(() -> add(page, rest)));
+        }
+    }
+
+    private void add(StoredItem item) {
+        long heldBytes = result.jsonBytes();
+        boolean counts = result.add(item);
+        exchange.holdAnswer(result.jsonBytes() - heldBytes);
+        skipped |= !counts;
+        if (counts || resumesByTableKey) {
+            last = item;
         }
     }
 

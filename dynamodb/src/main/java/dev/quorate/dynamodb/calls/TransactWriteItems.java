@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** {@code TransactWriteItems}. It checks all that needs no item, and then runs as one {@link Transaction}. */
+/** {@code TransactWriteItems}. It checks all that needs no item, and then runs as one {@link TransactionUnit}. */
 final class TransactWriteItems implements ItemCall {
     private static final List<String> ACTIONS = List.of("ConditionCheck", "Put", "Update", "Delete");
 
@@ -31,7 +31,7 @@ final class TransactWriteItems implements ItemCall {
             Write write = action.structure(members -> readAction(members, exchange));
             requests.add(write);
             bytes += write.subject().json().length;
-            Transaction.requireFits(bytes);
+            TransactionUnit.requireFits(bytes);
         }
         token = RequestToken.read(request, actions, exchange.namespace());
         reports = WriteReports.read(request);
@@ -56,8 +56,8 @@ final class TransactWriteItems implements ItemCall {
     public CompletableFuture<Json.Content> run(Exchange exchange) {
         return exchange.tables(requests.stream().map(Write::table)).thenCompose(tables -> {
             List<TableWrite> writes = Cancellation.unlessAnyFails(
-                    requests, request -> new TableWrite(request, requireNonNull(tables.get(request.table())), reports, exchange), Transaction::reasonOf);
-            return exchange.submit(new Transaction(writes, token, reports)).exceptionally(failure -> {
+                    requests, request -> new TableWrite(request, requireNonNull(tables.get(request.table())), reports, exchange), TransactionUnit::reasonOf);
+            return exchange.submit(new TransactionUnit(writes, token, reports)).exceptionally(failure -> {
                 if (Refusals.unwrapped(failure) instanceof Refusal refusal && refusal.kind() == Refusal.Kind.CONFLICT) {
                     exchange.record(refusal);
                     throw conflictOf(writes);

@@ -23,9 +23,13 @@ final class Placeholders {
 
     private static final int MAX_KEY_BYTES = 255;
 
+    /** Each use of a value may read all of it for each item, and other clients wait meanwhile. */
+    private static final int MAX_USED_BYTES = 8 << 20;
+
     private final Map<String, String> names = new HashMap<>();
     private final Map<String, AttributeValue> values = new HashMap<>();
     private final Set<String> used = new HashSet<>();
+    private int usedBytes;
 
     /** @param takesValues is false for a call that only has a projection */
     Placeholders(Parameters request, boolean takesValues, ValueReader reader) {
@@ -80,10 +84,12 @@ final class Placeholders {
     }
 
     AttributeValue value(String placeholder) {
-        return use(
-                values,
-                placeholder,
-                "An expression attribute value used in expression is not defined; attribute value: ");
+        AttributeValue value = use(values, placeholder, "An expression attribute value used in expression is not defined; attribute value: ");
+        usedBytes += value.size();
+        if (usedBytes > MAX_USED_BYTES) {
+            throw validation("Its values exceed Quorate's limit of " + MAX_USED_BYTES + " bytes if each use of one counts; use large values less often");
+        }
+        return value;
     }
 
     private <T> T use(Map<String, T> defined, String placeholder, String undefined) {

@@ -123,6 +123,20 @@ class QueriesTest {
     }
 
     @Test
+    void costlyItemsLetOtherClientsInAndEndAtTheDeadline() {
+        IntStream.range(0, 10).forEach(i -> calls.put(i, ""));
+        calls.workOfItem = Duration.ofMillis(20);
+
+        CompletableFuture<Answer> slow = calls.start("Query", "{" + QUERY + "}");
+        calls.put("meanwhile", "");
+
+        assertThat(slow).isNotDone();
+        calls.workOfItem = Duration.ofSeconds(9);
+        JsonNode page = calls.await(slow).body();
+        assertThat(page.get("Items")).hasSizeBetween(4, 9).endsWith(page.get("LastEvaluatedKey"));
+    }
+
+    @Test
     void stopsReadingOnceItsClientIsGone() {
         IntStream.range(0, 5).forEach(i -> calls.put(i, ""));
         calls.pages.pageEntries = 1;

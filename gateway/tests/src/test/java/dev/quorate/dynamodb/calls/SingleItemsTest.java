@@ -10,6 +10,7 @@ import dev.quorate.dynamodb.comparison.Answer;
 import dev.quorate.gateway.RefusingNetwork;
 import dev.quorate.gateway.store.Value;
 import dev.quorate.sdk.QuorateException;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -121,6 +122,24 @@ class SingleItemsTest {
 
         assertThat(answer.error()).isEqualTo("UnknownOperationException");
         assertThat(answer.message()).contains(operation, advice);
+    }
+
+    @Test
+    void aConditionThatWouldSearchALargeValueAgainAndAgainIsRefused() {
+        String condition = String.join(" OR ", Collections.nCopies(100, "contains(:v, s)"));
+
+        Answer answer = calls.call("DeleteItem", "{" + OF_A + ",'ConditionExpression':'" + condition + "','ExpressionAttributeValues':{':v':{'S':'" + "x".repeat(100_000) + "'}}}");
+
+        assertThat(answer.message()).contains("8388608 bytes if each use of one counts");
+    }
+
+    @Test
+    void valuesThatCountAlmostNothingHaveALimitOfTheirNumber() {
+        String list = String.join(",", Collections.nCopies(270_000, "{'S':''}"));
+
+        Answer answer = calls.call("DeleteItem", "{" + OF_A + ",'ConditionExpression':'l = :v','ExpressionAttributeValues':{':v':{'L':[" + list + "]}}}");
+
+        assertThat(answer.message()).contains("at most 262144 values");
     }
 
     @Test

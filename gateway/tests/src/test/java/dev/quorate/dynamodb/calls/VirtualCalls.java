@@ -41,6 +41,9 @@ public final class VirtualCalls implements Endpoint, Client {
     long roomBytes = Long.MAX_VALUE;
     boolean isGone;
 
+    /** Passes for each item that a read adds to its answer. */
+    Duration workOfItem = Duration.ZERO;
+
     private final Calls calls;
 
     public VirtualCalls() {
@@ -148,6 +151,7 @@ public final class VirtualCalls implements Endpoint, Client {
 
     @Override
     public boolean hasRoomFor(long answerBytes) {
+        loop.spend(workOfItem);
         return answerBytes <= roomBytes;
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The writes of a transaction and its token, as one unit (DB9). A step gives an answer without a commit only after it has read all keys at one moment. So the token
  * is read again before a false condition is reported, which the commit of another attempt may have made false.
  */
-final class Transaction implements Unit<ItemState, Json.Content> {
+final class TransactionUnit implements Unit<ItemState, Json.Content> {
     private final List<TableWrite> writes;
     private final @Nullable RequestToken token;
     private final WriteReports reports;
@@ -30,7 +30,7 @@ final class Transaction implements Unit<ItemState, Json.Content> {
     private final Set<Key> unread = new HashSet<>();
 
     /** @throws DynamoException if two writes have the same item */
-    Transaction(List<TableWrite> writes, @Nullable RequestToken token, WriteReports reports) {
+    TransactionUnit(List<TableWrite> writes, @Nullable RequestToken token, WriteReports reports) {
         this.writes = writes;
         this.token = token;
         this.reports = reports;
@@ -92,7 +92,7 @@ final class Transaction implements Unit<ItemState, Json.Content> {
                     requireFits(bytes[0]);
                     return change;
                 },
-                Transaction::reasonOf);
+                TransactionUnit::reasonOf);
     }
 
     /** @throws Refusal if so many bytes of JSON do not fit into a commit */
