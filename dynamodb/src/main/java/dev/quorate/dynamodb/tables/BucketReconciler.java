@@ -1,5 +1,7 @@
 package dev.quorate.dynamodb.tables;
 
+import java.util.function.Supplier;
+
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.gateway.steps.Deadline;
@@ -92,10 +94,19 @@ final class BucketReconciler implements Workers.Work {
     }
 
     private CompletableFuture<Next> awaitNodes(Stored stored, TableDefinition table, Bucket created) {
-        return namespace.administer(Administration::view).thenCompose(view ->
-                view.allKnow(bucket, known -> known.getId() == created.getId())
-                        ? store(stored, table.created(created.getId()))
-                        : completedFuture(Next.POLL));
+        return namespace.administer(Administration::view).thenCompose(view -> {
+            if (!view.allKnow(bucket, known -> known.getId() == created.getId())) {
+                return completedFuture(Next.POLL);
+            }
+            Supplier<CompletableFuture<Next>> activate = () -> store(stored, table.created(created.getId()));
+            // If a late call has created the bucket during the wait, writes of the former table may have reached it.
+            return table.followsOther() ? ifEmpty(stored, table, activate) : activate.get();
+        });
+    }
+
+    private CompletableFuture<Next> ifEmpty(Stored stored, TableDefinition table, Supplier<CompletableFuture<Next>> then) {
+        return namespace.hasKeys(bucket).thenCompose(hasKeys ->
+                hasKeys ? takeBack(stored, table.deleted(), "the bucket " + bucket + " exists and has keys") : then.get());
     }
 
     /** @param refused why the cluster has not created the bucket; null if it has answered with one of another form */
@@ -107,9 +118,7 @@ final class BucketReconciler implements Workers.Work {
             if (leftover.isEmpty()) {
                 return refused == null ? completedFuture(Next.POLL) : takeBack(stored, table.deleted(), refused);
             }
-            return namespace.hasKeys(bucket).thenCompose(hasKeys -> hasKeys
-                    ? takeBack(stored, table.deleted(), "the bucket " + bucket + " exists and has keys")
-                    : drop(stored, table, admin -> admin.dropBucket(leftover.get())));
+            return ifEmpty(stored, table, () -> drop(stored, table, admin -> admin.dropBucket(leftover.get())));
         });
     }
 

@@ -34,7 +34,7 @@ class CatalogRulesTest {
     @WithMistakes
     @ValueSource(strings = {
         "KEEPS_A_DEFINITION_LONGER", "AGES_FROM_THE_ANSWER", "CREATES_WITHOUT_WAITING", "FORGETS_A_DELETED_TABLE", "WAITS_FOR_ONE_DEADLINE", "SCANS_WITHOUT_WAITING",
-        "REWRITES_BY_AN_OLD_DEFINITION", "DENIES_BY_AN_EARLIER_READ", "KEEPS_A_CONTRADICTED_READ", "DROPS_WITHOUT_PROOF", "DOES_NOT_AWAIT_THE_NODES"
+        "REWRITES_BY_AN_OLD_DEFINITION", "DENIES_BY_AN_EARLIER_READ", "KEEPS_A_CONTRADICTED_READ", "DROPS_WITHOUT_PROOF", "DOES_NOT_AWAIT_THE_NODES", "TAKES_OVER_KEYS"
     })
     void aPlantedMistakeIsCaught(String mistake) {
         Runnable test = switch (mistake) {
@@ -46,6 +46,7 @@ class CatalogRulesTest {
             case "DENIES_BY_AN_EARLIER_READ" -> this::aNewTableOrIndexIsNeverReportedAsUnknown;
             case "KEEPS_A_CONTRADICTED_READ" -> this::aGatewayUsesItsOwnChangeAtOnce;
             case "DROPS_WITHOUT_PROOF" -> this::aStalledDeletionDoesNotDropTheNextTable;
+            case "TAKES_OVER_KEYS" -> this::writesOfTheFormerTableDoNotEnterThroughALateBucket;
             default -> this::aTableIsNotActiveBeforeAllNodesKnowIt;
         };
         assertThatThrownBy(() -> Planted.during(mistake, test)).isInstanceOf(AssertionError.class).hasMessageNotContaining(mistake);
@@ -70,6 +71,21 @@ class CatalogRulesTest {
         one.call("CreateTable", PLAIN);
         cluster.run(Duration.ofSeconds(20));
         assertThat(cluster.items()).isNotEmpty();
+    }
+
+    @Test
+    void writesOfTheFormerTableDoNotEnterThroughALateBucket() {
+        one.call("CreateTable", PLAIN);
+        one.finish("UpdateTimeToLive", timeToLive(true));
+        TableDefinition former = cluster.table();
+        one.call("DeleteTable", NAMED);
+        var unused = one.send("CreateTable", PLAIN);
+        cluster.run(Duration.ofSeconds(1));
+        cluster.administration.createBucket(NativeBuckets.ofTable("ns", former)).join();
+        cluster.put(former, "a");
+
+        cluster.runUntil(cluster::isSettled);
+        assertThat(cluster.table()).isNull();
     }
 
     @Test
