@@ -1,5 +1,7 @@
 package dev.quorate.dynamodb.tables;
 
+import org.junit.jupiter.api.Tag;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import dev.quorate.dynamodb.tables.VirtualCluster.Gateway;
 import dev.quorate.dynamodb.tables.VirtualCluster.Call;
 
 /** A gateway dies at each call that a change takes, and another one finishes the change. */
+@Tag("full")
 class CatalogCrashTest {
     enum Change {
         CREATE("CreateTable", PLAIN, table -> table != null),

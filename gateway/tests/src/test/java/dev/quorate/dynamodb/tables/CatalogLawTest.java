@@ -1,5 +1,7 @@
 package dev.quorate.dynamodb.tables;
 
+import org.junit.jupiter.api.Tag;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.dynamodb.requests.DynamoException;
 import dev.quorate.gateway.refusals.Refusal;
@@ -9,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
+import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,8 +67,9 @@ class CatalogLawTest {
     }
 
     @Test
+    @Tag("full")
     void everyChangeEndsAndHarmsNoLaterTable() {
-        Set<String> succeeded = new TreeSet<>();
+        Set<List<String>> succeeded = new HashSet<>();
         forEachSeed(200, seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             VirtualCluster cluster = new VirtualCluster();
@@ -75,7 +78,7 @@ class CatalogLawTest {
             List<CompletableFuture<?>> answers = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 List<String> request = REQUESTS.get(random.nextInt(REQUESTS.size()));
-                answers.add(gateways.get(random.nextInt(3)).send(request.get(0), request.get(1)).thenRun(() -> succeeded.add(request.get(1))));
+                answers.add(gateways.get(random.nextInt(3)).send(request.get(0), request.get(1)).thenRun(() -> succeeded.add(request)));
                 String id = "item" + random.nextInt(4);
                 answers.add(gateways.get(random.nextInt(3)).catalog.table(TABLE)
                         .thenAccept(table -> cluster.after(random.nextLong(2 * DEADLINE.toMillis()), () -> cluster.put(table, id))));
@@ -93,7 +96,7 @@ class CatalogLawTest {
             assertThat(gateways).allMatch(gateway -> gateway.catalog.counts().unfinishedChanges() + gateway.catalog.counts().cachedTables() == 0);
         });
         if (Seeds.runsAllSeeds()) {
-            assertThat(succeeded).hasSameSizeAs(REQUESTS);
+            assertThat(succeeded).containsAll(REQUESTS);
         }
     }
 
