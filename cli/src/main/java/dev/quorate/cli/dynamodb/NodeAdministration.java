@@ -1,6 +1,7 @@
 package dev.quorate.cli.dynamodb;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -113,7 +114,9 @@ public final class NodeAdministration implements Administration, AutoCloseable {
                 case PRECONDITION, USAGE, NOT_FOUND -> Refusal.Kind.LIMIT;
                 default -> Refusal.Kind.UNAVAILABLE;
             };
-            String advice = failure.exitCode() == ExitCode.CANNOT_CONNECT ? "; to change tables, the gateway must reach the nodes' admin addresses" : "";
+            String advice = failure.exitCode() == ExitCode.CANNOT_CONNECT
+                    ? "; to change tables, the gateway must reach the nodes' admin addresses"
+                    : "";
             throw new Refusal(kind, "the administration", failure.text().replaceAll("\\s*\n\\s*", "; ") + advice);
         }
     }

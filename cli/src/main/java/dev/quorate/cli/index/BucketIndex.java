@@ -46,7 +46,8 @@ record BucketIndex(String bucket, Index index) {
                 .build();
         return new BucketIndex(
                 bucket,
-                BucketChanges.changeIndex(admin, stubs -> stubs.buckets().rebuildIndex(request)).getIndex());
+                BucketChanges.changeIndex(admin, stubs -> stubs.buckets().rebuildIndex(request))
+                        .getIndex());
     }
 
     void drop(AdminConnection admin) {

@@ -3,6 +3,7 @@ package dev.quorate.dynamodb.calls;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import dev.quorate.dynamodb.requests.DynamoException;
 import dev.quorate.dynamodb.requests.ErrorType;
 import dev.quorate.dynamodb.requests.Json;
@@ -36,19 +37,46 @@ public final class TableCalls {
     }
 
     private static final Map<String, Call> CALLS = Map.ofEntries(
-            Map.entry("CreateTable", (catalog, body, host) -> catalog.create(Parameters.read(body, TableCreation::read)).thenApply(Descriptions::ofChange)),
-            Map.entry("DescribeTable", (catalog, body, host) -> catalog.describe(tableName(body)).thenApply(Descriptions::ofTable)),
-            Map.entry("UpdateTable", (catalog, body, host) -> catalog.change(Parameters.read(body, TableUpdate::read)).thenApply(Descriptions::ofChange)),
-            Map.entry("DeleteTable", (catalog, body, host) -> catalog.delete(tableName(body)).thenApply(Descriptions::ofChange)),
+            Map.entry(
+                    "CreateTable",
+                    (catalog, body, host) -> catalog.create(Parameters.read(body, TableCreation::read))
+                            .thenApply(Descriptions::ofChange)),
+            Map.entry(
+                    "DescribeTable",
+                    (catalog, body, host) -> catalog.describe(tableName(body)).thenApply(Descriptions::ofTable)),
+            Map.entry(
+                    "UpdateTable",
+                    (catalog, body, host) -> catalog.change(Parameters.read(body, TableUpdate::read))
+                            .thenApply(Descriptions::ofChange)),
+            Map.entry(
+                    "DeleteTable",
+                    (catalog, body, host) -> catalog.delete(tableName(body)).thenApply(Descriptions::ofChange)),
             Map.entry("ListTables", (catalog, body, host) -> listTables(catalog, body)),
             Map.entry("UpdateTimeToLive", (catalog, body, host) -> updateTimeToLive(catalog, body)),
-            Map.entry("DescribeTimeToLive", (catalog, body, host) -> catalog.describe(tableName(body)).thenApply(Descriptions::ofTimeToLive)),
-            Map.entry("TagResource", (catalog, body, host) -> catalog.change(Parameters.read(body, Tagging::readTag)).thenApply(table -> EMPTY)),
-            Map.entry("UntagResource", (catalog, body, host) -> catalog.change(Parameters.read(body, Tagging::readUntag)).thenApply(table -> EMPTY)),
-            Map.entry("ListTagsOfResource", (catalog, body, host) -> catalog.describe(Parameters.read(body, Names::tableOfResource)).thenApply(Descriptions::ofTags)),
-            Map.entry("DescribeContinuousBackups", (catalog, body, host) -> describeContinuousBackups(catalog, tableName(body))),
-            Map.entry("DescribeEndpoints", (catalog, body, host) -> completedFuture(Parameters.read(body, request -> endpoints(host)))),
-            Map.entry("DescribeLimits", (catalog, body, host) -> completedFuture(Parameters.read(body, request -> limits()))));
+            Map.entry(
+                    "DescribeTimeToLive",
+                    (catalog, body, host) -> catalog.describe(tableName(body)).thenApply(Descriptions::ofTimeToLive)),
+            Map.entry(
+                    "TagResource",
+                    (catalog, body, host) -> catalog.change(Parameters.read(body, Tagging::readTag))
+                            .thenApply(table -> EMPTY)),
+            Map.entry(
+                    "UntagResource",
+                    (catalog, body, host) -> catalog.change(Parameters.read(body, Tagging::readUntag))
+                            .thenApply(table -> EMPTY)),
+            Map.entry(
+                    "ListTagsOfResource",
+                    (catalog, body, host) -> catalog.describe(Parameters.read(body, Names::tableOfResource))
+                            .thenApply(Descriptions::ofTags)),
+            Map.entry(
+                    "DescribeContinuousBackups",
+                    (catalog, body, host) -> describeContinuousBackups(catalog, tableName(body))),
+            Map.entry(
+                    "DescribeEndpoints",
+                    (catalog, body, host) -> completedFuture(Parameters.read(body, request -> endpoints(host)))),
+            Map.entry(
+                    "DescribeLimits",
+                    (catalog, body, host) -> completedFuture(Parameters.read(body, request -> limits()))));
 
     private final Catalog catalog;
 
@@ -67,7 +95,8 @@ public final class TableCalls {
      * @param host the address by which the client has reached the gateway
      */
     public CompletableFuture<Json.Content> call(String operation, byte[] body, String host) {
-        return completedFuture(operation).thenCompose(named -> requireNonNull(CALLS.get(named)).start(catalog, body, host));
+        return completedFuture(operation)
+                .thenCompose(named -> requireNonNull(CALLS.get(named)).start(catalog, body, host));
     }
 
     private static String tableName(byte[] body) {
@@ -76,18 +105,25 @@ public final class TableCalls {
 
     private static CompletableFuture<Json.Content> listTables(Catalog catalog, byte[] body) {
         record Page(String after, int limit) {}
-        Page page = Parameters.read(body, request -> new Page(
-                request.optional("ExclusiveStartTableName").map(Names::name).orElse(""),
-                request.optional("Limit").map(limit -> limit.integer(1, MAX_LISTED_TABLES)).orElse(MAX_LISTED_TABLES)));
+        Page page = Parameters.read(
+                body,
+                request -> new Page(
+                        request.optional("ExclusiveStartTableName")
+                                .map(Names::name)
+                                .orElse(""),
+                        request.optional("Limit")
+                                .map(limit -> limit.integer(1, MAX_LISTED_TABLES))
+                                .orElse(MAX_LISTED_TABLES)));
         // One name more shows whether a further page exists.
-        return catalog.names(page.after(), page.limit() + 1).thenApply(names -> Json.object(json -> {
-            json.writeArrayPropertyStart("TableNames");
-            names.stream().limit(page.limit()).forEach(json::writeString);
-            json.writeEndArray();
-            if (names.size() > page.limit()) {
-                json.writeStringProperty("LastEvaluatedTableName", names.get(page.limit() - 1));
-            }
-        }));
+        return catalog.names(page.after(), page.limit() + 1)
+                .thenApply(names -> Json.object(json -> {
+                    json.writeArrayPropertyStart("TableNames");
+                    names.stream().limit(page.limit()).forEach(json::writeString);
+                    json.writeEndArray();
+                    if (names.size() > page.limit()) {
+                        json.writeStringProperty("LastEvaluatedTableName", names.get(page.limit() - 1));
+                    }
+                }));
     }
 
     private static CompletableFuture<Json.Content> updateTimeToLive(Catalog catalog, byte[] body) {
@@ -104,10 +140,13 @@ public final class TableCalls {
             json.writeEndObject();
             json.writeEndObject();
         });
-        return catalog.describe(name).thenApply(table -> disabled).exceptionallyCompose(failure -> failedFuture(
-                Refusals.unwrapped(failure) instanceof DynamoException error && error.type() == ErrorType.RESOURCE_NOT_FOUND
-                        ? new DynamoException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + name)
-                        : failure));
+        return catalog.describe(name)
+                .thenApply(table -> disabled)
+                .exceptionallyCompose(failure -> failedFuture(
+                        Refusals.unwrapped(failure) instanceof DynamoException error
+                                        && error.type() == ErrorType.RESOURCE_NOT_FOUND
+                                ? new DynamoException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + name)
+                                : failure));
     }
 
     private static Json.Content endpoints(String host) {

@@ -1,8 +1,9 @@
 package dev.quorate.dynamodb.tables;
 
-import java.util.function.Supplier;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.quorate.dynamodb.tables.Definitions.Stored;
+import dev.quorate.dynamodb.tables.Workers.Next;
 import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.gateway.steps.Deadline;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -11,10 +12,8 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-
-import dev.quorate.dynamodb.tables.Definitions.Stored;
-import dev.quorate.dynamodb.tables.Workers.Next;
 
 /**
  * Makes a table's bucket and its indexes what the definition says, and then marks the change as done (DB4, DB6). Any number of gateways may do so at once,
@@ -67,8 +66,11 @@ final class BucketReconciler implements Workers.Work {
             if (table.status() == TableDefinition.Status.CREATING) {
                 return createTable(stored, table);
             }
-            return namespace.administer(Administration::view).thenCompose(view ->
-                    table.status() == TableDefinition.Status.DELETING ? deleteTable(stored, table, view) : changeIndex(stored, table, view));
+            return namespace
+                    .administer(Administration::view)
+                    .thenCompose(view -> table.status() == TableDefinition.Status.DELETING
+                            ? deleteTable(stored, table, view)
+                            : changeIndex(stored, table, view));
         });
     }
 
@@ -79,9 +81,13 @@ final class BucketReconciler implements Workers.Work {
         }
         Bucket wanted = NativeBuckets.ofTable(namespace.name(), table);
         // Only the voters' answer is taken over, since a node may still list the bucket of the deleted table.
-        CompletableFuture<Next> created = namespace.administer(admin -> admin.createBucket(wanted)).thenCompose(present ->
-                NativeBuckets.haveSameForm(present, wanted) ? awaitNodes(stored, table, present) : replaceLeftover(stored, table, wanted, null));
-        return Namespace.recover(created, Refusal.Kind.LIMIT, refused -> replaceLeftover(stored, table, wanted, refused.getMessage()));
+        CompletableFuture<Next> created = namespace
+                .administer(admin -> admin.createBucket(wanted))
+                .thenCompose(present -> NativeBuckets.haveSameForm(present, wanted)
+                        ? awaitNodes(stored, table, present)
+                        : replaceLeftover(stored, table, wanted, null));
+        return Namespace.recover(
+                created, Refusal.Kind.LIMIT, refused -> replaceLeftover(stored, table, wanted, refused.getMessage()));
     }
 
     /** By this gateway's own clock, from when it first saw the table. */
@@ -104,13 +110,18 @@ final class BucketReconciler implements Workers.Work {
         });
     }
 
-    private CompletableFuture<Next> ifEmpty(Stored stored, TableDefinition table, Supplier<CompletableFuture<Next>> then) {
-        return namespace.hasKeys(bucket).thenCompose(hasKeys ->
-                hasKeys ? takeBack(stored, table.deleted(), "the bucket " + bucket + " exists and has keys") : then.get());
+    private CompletableFuture<Next> ifEmpty(
+            Stored stored, TableDefinition table, Supplier<CompletableFuture<Next>> then) {
+        return namespace
+                .hasKeys(bucket)
+                .thenCompose(hasKeys -> hasKeys
+                        ? takeBack(stored, table.deleted(), "the bucket " + bucket + " exists and has keys")
+                        : then.get());
     }
 
     /** @param refused why the cluster has not created the bucket; null if it has answered with one of another form */
-    private CompletableFuture<Next> replaceLeftover(Stored stored, TableDefinition table, Bucket wanted, @Nullable String refused) {
+    private CompletableFuture<Next> replaceLeftover(
+            Stored stored, TableDefinition table, Bucket wanted, @Nullable String refused) {
         return namespace.administer(Administration::view).thenCompose(view -> {
             Optional<Bucket> leftover = view.buckets(bucket)
                     .filter(known -> NativeBuckets.isLinearizable(known) && !NativeBuckets.haveSameForm(known, wanted))
@@ -131,7 +142,10 @@ final class BucketReconciler implements Workers.Work {
     }
 
     private CompletableFuture<Next> changeIndex(Stored stored, TableDefinition table, ClusterView view) {
-        IndexDefinition index = table.indexes().stream().filter(each -> each.status() != IndexDefinition.Status.ACTIVE).findFirst().orElseThrow();
+        IndexDefinition index = table.indexes().stream()
+                .filter(each -> each.status() != IndexDefinition.Status.ACTIVE)
+                .findFirst()
+                .orElseThrow();
         Index wanted = NativeIndexes.of(index);
         boolean deletes = index.status() == IndexDefinition.Status.DELETING;
         Optional<Index> unwanted = view.indexes(bucket, wanted.getName())
@@ -144,7 +158,12 @@ final class BucketReconciler implements Workers.Work {
             return store(stored, table.finishedIndex(index.name()));
         }
         if (view.allKnowIndex(bucket, wanted.getName(), listed -> true)) {
-            report(index, view.indexes(bucket, wanted.getName()).map(Index::getBuildObstacle).max(Comparator.naturalOrder()).orElse(""));
+            report(
+                    index,
+                    view.indexes(bucket, wanted.getName())
+                            .map(Index::getBuildObstacle)
+                            .max(Comparator.naturalOrder())
+                            .orElse(""));
             return completedFuture(Next.POLL);
         }
         return Namespace.recover(
@@ -162,8 +181,10 @@ final class BucketReconciler implements Workers.Work {
     /** An obstacle may quote a key, so the log only points to it. */
     private void report(IndexDefinition index, String present) {
         if (obstacle.isEmpty() && !present.isEmpty()) {
-            namespace.log().accept("warning: the build of the index " + index.name() + " of the table " + name
-                    + " stands still; see the cause: kvctl index ls --bucket " + bucket);
+            namespace
+                    .log()
+                    .accept("warning: the build of the index " + index.name() + " of the table " + name
+                            + " stands still; see the cause: kvctl index ls --bucket " + bucket);
         }
         obstacle = present;
     }
@@ -172,10 +193,15 @@ final class BucketReconciler implements Workers.Work {
      * Drops something that the nodes have listed, by its id. The definition is first written again. That proves that the list is not of a later table or index,
      * and makes every other gateway list again before it finishes the change. So nobody takes over what this call will drop, however late it arrives.
      */
-    private CompletableFuture<Next> drop(Stored stored, TableDefinition table, Function<Administration, CompletableFuture<?>> call) {
-        return definitions.replace(stored, table).thenCompose(current -> current
-                ? namespace.onLoop(call.apply(namespace.ports().administration())).thenApply(dropped -> Next.POLL)
-                : completedFuture(Next.POLL));
+    private CompletableFuture<Next> drop(
+            Stored stored, TableDefinition table, Function<Administration, CompletableFuture<?>> call) {
+        return definitions
+                .replace(stored, table)
+                .thenCompose(current -> current
+                        ? namespace
+                                .onLoop(call.apply(namespace.ports().administration()))
+                                .thenApply(dropped -> Next.POLL)
+                        : completedFuture(Next.POLL));
     }
 
     /** A creation that the cluster refuses would otherwise hold its name for ever. */

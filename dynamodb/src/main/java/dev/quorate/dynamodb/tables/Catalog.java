@@ -2,6 +2,7 @@ package dev.quorate.dynamodb.tables;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.gateway.steps.Deadline;
 import dev.quorate.gateway.steps.Loop;
@@ -31,7 +32,8 @@ public final class Catalog {
     public record Ports(Store store, KeyLists lists, Administration administration) {}
 
     /** The first three count from the start. */
-    public record Counts(long definitionReads, long failedSteps, long rewrittenItems, int cachedTables, int unfinishedChanges) {}
+    public record Counts(
+            long definitionReads, long failedSteps, long rewrittenItems, int cachedTables, int unfinishedChanges) {}
 
     private final Namespace namespace;
     private final Definitions definitions;
@@ -45,12 +47,15 @@ public final class Catalog {
      * @param deadline of a step. All gateways of a namespace must have the same one, since a change waits for the others' writes by it
      * @param log takes warnings, and must not block
      */
-    public Catalog(String name, Ports ports, Loop loop, RandomGenerator random, Duration deadline, Consumer<String> log) {
+    public Catalog(
+            String name, Ports ports, Loop loop, RandomGenerator random, Duration deadline, Consumer<String> log) {
         namespace = new Namespace(name, ports, loop, deadline, log);
         definitions = new Definitions(namespace, this::saw);
         cache = new DefinitionCache(namespace, definitions);
         reconcilers = new Workers<>(namespace, table -> new BucketReconciler(namespace, definitions, table));
-        passes = new Workers<>(namespace, table -> new ExpiryPass(namespace, definitions, cache, random, () -> rewrittenItems++, table));
+        passes = new Workers<>(
+                namespace,
+                table -> new ExpiryPass(namespace, definitions, cache, random, () -> rewrittenItems++, table));
         changes = new TableChanges(namespace, definitions, reconcilers, random);
     }
 
@@ -105,7 +110,8 @@ public final class Catalog {
      * @param indexName null for the table itself
      */
     public CompletableFuture<ItemSource> source(String name, @Nullable String indexName) {
-        return cache.get(name, table -> indexName == null || isActive(table.index(indexName))).thenApply(table -> ItemSource.of(table, indexName));
+        return cache.get(name, table -> indexName == null || isActive(table.index(indexName)))
+                .thenApply(table -> ItemSource.of(table, indexName));
     }
 
     private static boolean isActive(@Nullable IndexDefinition index) {
@@ -122,7 +128,8 @@ public final class Catalog {
         return new Refusal(
                 Refusal.Kind.UNAVAILABLE,
                 "the bucket of a table",
-                "a node does not know the bucket " + bucket(table) + " yet; nothing was written. Try again. If an operator has dropped that bucket, delete the table");
+                "a node does not know the bucket " + bucket(table)
+                        + " yet; nothing was written. Try again. If an operator has dropped that bucket, delete the table");
     }
 
     /** The present definition, also of a table that is being created or deleted. */
@@ -151,7 +158,11 @@ public final class Catalog {
 
     public Counts counts() {
         return new Counts(
-                definitions.reads(), reconcilers.failedSteps() + passes.failedSteps(), rewrittenItems, cache.size(), reconcilers.size() + passes.size());
+                definitions.reads(),
+                reconcilers.failedSteps() + passes.failedSteps(),
+                rewrittenItems,
+                cache.size(),
+                reconcilers.size() + passes.size());
     }
 
     private void saw(String name, @Nullable TableDefinition table) {

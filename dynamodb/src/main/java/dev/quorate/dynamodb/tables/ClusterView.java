@@ -14,12 +14,16 @@ import java.util.stream.Stream;
 public record ClusterView(int level, List<List<Bucket>> nodes) {
     /** The bucket of that name, once for each node that knows one. */
     Stream<Bucket> buckets(String name) {
-        return nodes.stream().flatMap(List::stream).filter(bucket -> bucket.getName().equals(name));
+        return nodes.stream()
+                .flatMap(List::stream)
+                .filter(bucket -> bucket.getName().equals(name));
     }
 
     /** As {@link #buckets}. */
     Stream<Index> indexes(String bucket, String name) {
-        return buckets(bucket).flatMap(known -> known.getIndexesList().stream()).filter(index -> index.getName().equals(name));
+        return buckets(bucket)
+                .flatMap(known -> known.getIndexesList().stream())
+                .filter(index -> index.getName().equals(name));
     }
 
     boolean allKnow(String bucket, Predicate<Bucket> condition) {

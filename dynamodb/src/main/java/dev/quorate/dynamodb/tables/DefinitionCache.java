@@ -2,6 +2,7 @@ package dev.quorate.dynamodb.tables;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.quorate.dynamodb.requests.DynamoException;
 import dev.quorate.dynamodb.requests.ErrorType;
 import dev.quorate.gateway.refusals.Refusal;
@@ -27,7 +28,8 @@ final class DefinitionCache {
     private record Cached(TableDefinition table, long readNanos) {}
 
     /** @param suffices whether a definition will do that may be older than the call */
-    private record Waiter(Predicate<TableDefinition> suffices, Deadline deadline, CompletableFuture<TableDefinition> answer) {}
+    private record Waiter(
+            Predicate<TableDefinition> suffices, Deadline deadline, CompletableFuture<TableDefinition> answer) {}
 
     /** The one read of a name that is under way. The connections bound its waiters. */
     private static final class Lookup {
@@ -35,7 +37,9 @@ final class DefinitionCache {
         final List<Waiter> before;
         final List<Waiter> during = new ArrayList<>();
         boolean sawAny;
-        @Nullable TableDefinition seen;
+
+        @Nullable
+        TableDefinition seen;
 
         /** Whether the gateway has meanwhile seen another definition, which may be the newer one. */
         boolean contradicted;
@@ -110,7 +114,9 @@ final class DefinitionCache {
     }
 
     private static @Nullable TableDefinition withoutPosition(@Nullable TableDefinition table) {
-        return table == null || !table.timeToLive().changes() ? table : table.withTimeToLive(table.timeToLive().at(""));
+        return table == null || !table.timeToLive().changes()
+                ? table
+                : table.withTimeToLive(table.timeToLive().at(""));
     }
 
     private void look(String name, List<Waiter> waiters) {
@@ -119,7 +125,8 @@ final class DefinitionCache {
         var unused = definitions.read(name).whenComplete((stored, failure) -> {
             lookups.remove(name);
             List<Runnable> answers = new ArrayList<>();
-            List<Waiter> left = failure == null ? found(name, lookup, stored.table(), answers) : failed(lookup, failure, answers);
+            List<Waiter> left =
+                    failure == null ? found(name, lookup, stored.table(), answers) : failed(lookup, failure, answers);
             lookAgain(name, left, answers);
             // Last, because a waiter may call this cache again.
             answers.forEach(Runnable::run);
@@ -129,7 +136,8 @@ final class DefinitionCache {
     /** Returns the waiters that need another read, as {@link #failed} does. */
     private List<Waiter> found(String name, Lookup lookup, @Nullable TableDefinition table, List<Runnable> answers) {
         if (table == null || table.status() != TableDefinition.Status.ACTIVE) {
-            return failed(lookup, new DynamoException(ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found"), answers);
+            return failed(
+                    lookup, new DynamoException(ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found"), answers);
         }
         long leftNanos = lookup.startNanos + MAX_AGE_NANOS - namespace.loop().nanos();
         if (leftNanos <= 0 || lookup.contradicted) {
@@ -138,7 +146,8 @@ final class DefinitionCache {
         Cached entry = new Cached(table, lookup.startNanos);
         cached.put(name, entry);
         namespace.loop().after(leftNanos, () -> cached.remove(name, entry));
-        Map<Boolean, List<Waiter>> content = lookup.during.stream().collect(Collectors.partitioningBy(waiter -> waiter.suffices().test(table)));
+        Map<Boolean, List<Waiter>> content = lookup.during.stream()
+                .collect(Collectors.partitioningBy(waiter -> waiter.suffices().test(table)));
         Stream.concat(lookup.before.stream(), requireNonNull(content.get(true)).stream())
                 .forEach(waiter -> answers.add(() -> waiter.answer().complete(table)));
         return requireNonNull(content.get(false));
@@ -167,6 +176,7 @@ final class DefinitionCache {
         return new Refusal(
                 Refusal.Kind.UNAVAILABLE,
                 "the read of a definition",
-                "the cluster did not give a table's definition within " + Catalog.MAX_AGE.toMillis() + " ms; nothing was written. Try again");
+                "the cluster did not give a table's definition within " + Catalog.MAX_AGE.toMillis()
+                        + " ms; nothing was written. Try again");
     }
 }

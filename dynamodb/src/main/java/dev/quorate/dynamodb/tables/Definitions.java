@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import dev.quorate.dynamodb.requests.DynamoException;
 import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.gateway.store.Store;
@@ -64,11 +65,13 @@ final class Definitions {
 
     CompletableFuture<Stored> read(String name) {
         reads++;
-        CompletableFuture<Stored> found = namespace.read(Catalog.keyOf(namespace.name(), name)).thenApply(read -> {
-            trustedUntilNanos = namespace.loop().nanos() + MAX_TRUST_NANOS;
-            Value value = read.value();
-            return new Stored(read, value == null ? null : DefinitionFormat.decode(value.bytes()));
-        });
+        CompletableFuture<Stored> found = namespace
+                .read(Catalog.keyOf(namespace.name(), name))
+                .thenApply(read -> {
+                    trustedUntilNanos = namespace.loop().nanos() + MAX_TRUST_NANOS;
+                    Value value = read.value();
+                    return new Stored(read, value == null ? null : DefinitionFormat.decode(value.bytes()));
+                });
         return orIfNoBucket(found, new Stored(null, null)).thenApply(stored -> {
             observer.saw(name, stored.table());
             return stored;
@@ -81,12 +84,16 @@ final class Definitions {
         if (read == null) {
             return failedFuture(unknownBucket());
         }
-        // The definition of a deleted table stays while a gateway may use it, so that its successor knows whether to wait (DB5).
+        // The definition of a deleted table stays while a gateway may use it, so that its successor knows whether to
+        // wait (DB5).
         long expiryMillis = next.status() == TableDefinition.Status.DELETED
                 ? read.timeMillis() + namespace.settlingTime().toMillis() + CLOCK_MARGIN_MILLIS
                 : Value.NEVER;
         return namespace
-                .replace(Catalog.keyOf(namespace.name(), next.name()), read, new Value(DefinitionFormat.encode(next), expiryMillis))
+                .replace(
+                        Catalog.keyOf(namespace.name(), next.name()),
+                        read,
+                        new Value(DefinitionFormat.encode(next), expiryMillis))
                 .whenComplete((replaced, failure) -> {
                     if (failure != null || replaced) {
                         observer.saw(next.name(), next);
@@ -101,7 +108,10 @@ final class Definitions {
 
     private CompletableFuture<List<String>> namesAfter(String afterKey, int limit, List<String> names) {
         return namespace
-                .onLoop(namespace.ports().lists().query(namespace.name(), PREFIX, afterKey, limit, namespace.deadline()))
+                .onLoop(namespace
+                        .ports()
+                        .lists()
+                        .query(namespace.name(), PREFIX, afterKey, limit, namespace.deadline()))
                 .thenCompose(entries -> {
                     String key = afterKey;
                     for (KeyLists.Entry entry : entries) {
@@ -111,7 +121,9 @@ final class Definitions {
                             names.add(name);
                         }
                     }
-                    return names.size() == limit || entries.size() < limit ? completedFuture(names) : namesAfter(key, limit, names);
+                    return names.size() == limit || entries.size() < limit
+                            ? completedFuture(names)
+                            : namesAfter(key, limit, names);
                 });
     }
 
@@ -131,13 +143,16 @@ final class Definitions {
         return Namespace.recover(
                 call,
                 Refusal.Kind.NO_BUCKET,
-                refusal -> namespace.loop().nanos() - trustedUntilNanos < 0 ? failedFuture(unknownBucket()) : completedFuture(withoutTables));
+                refusal -> namespace.loop().nanos() - trustedUntilNanos < 0
+                        ? failedFuture(unknownBucket())
+                        : completedFuture(withoutTables));
     }
 
     Refusal unknownBucket() {
         return new Refusal(
                 Refusal.Kind.UNAVAILABLE,
                 "the bucket of the definitions",
-                "a node does not know the bucket " + namespace.name() + " yet, which has the definitions of the tables; nothing was written. Try again");
+                "a node does not know the bucket " + namespace.name()
+                        + " yet, which has the definitions of the tables; nothing was written. Try again");
     }
 }

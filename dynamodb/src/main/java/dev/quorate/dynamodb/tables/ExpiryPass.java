@@ -2,8 +2,11 @@ package dev.quorate.dynamodb.tables;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.quorate.dynamodb.items.Item;
 import dev.quorate.dynamodb.requests.DynamoException;
+import dev.quorate.dynamodb.tables.Definitions.Stored;
+import dev.quorate.dynamodb.tables.Workers.Next;
 import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.gateway.steps.Deadline;
 import dev.quorate.gateway.store.Key;
@@ -15,9 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-
-import dev.quorate.dynamodb.tables.Definitions.Stored;
-import dev.quorate.dynamodb.tables.Workers.Next;
 
 /**
  * After a change of a table's TTL, gives each item the expiry that a write would give it now (DB7). The lease only saves work: each rewrite follows a fresh
@@ -69,7 +69,13 @@ final class ExpiryPass implements Workers.Work {
     private @Nullable String scan;
 
     /** @param rewritten counts an item */
-    ExpiryPass(Namespace namespace, Definitions definitions, DefinitionCache cache, RandomGenerator random, Runnable rewritten, String name) {
+    ExpiryPass(
+            Namespace namespace,
+            Definitions definitions,
+            DefinitionCache cache,
+            RandomGenerator random,
+            Runnable rewritten,
+            String name) {
         this.namespace = namespace;
         this.definitions = definitions;
         this.cache = cache;
@@ -80,7 +86,8 @@ final class ExpiryPass implements Workers.Work {
     }
 
     static boolean hasWork(TableDefinition table) {
-        return table.status() == TableDefinition.Status.ACTIVE && table.timeToLive().changes();
+        return table.status() == TableDefinition.Status.ACTIVE
+                && table.timeToLive().changes();
     }
 
     @Override
@@ -121,14 +128,17 @@ final class ExpiryPass implements Workers.Work {
         if (settled.leftNanos() > 0) {
             return completedFuture(Next.after(Math.min(settled.leftNanos(), RENEWAL.toNanos())));
         }
-        return namespace.scan(namespace.bucket(name), position).thenCompose(page -> CompletableFuture.allOf(page.entries().stream()
-                        .filter(entry -> expiryMillis(table, entry.value(), stored.timeMillis()) != entry.value().expiryMillis())
-                        .map(entry -> rewrite(entry.key(), MAX_ATTEMPTS))
-                        .toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> {
-                    scan = page.next();
-                    return Next.NOW;
-                }));
+        return namespace
+                .scan(namespace.bucket(name), position)
+                .thenCompose(page -> CompletableFuture.allOf(page.entries().stream()
+                                .filter(entry -> expiryMillis(table, entry.value(), stored.timeMillis())
+                                        != entry.value().expiryMillis())
+                                .map(entry -> rewrite(entry.key(), MAX_ATTEMPTS))
+                                .toArray(CompletableFuture<?>[]::new))
+                        .thenApply(done -> {
+                            scan = page.next();
+                            return Next.NOW;
+                        }));
     }
 
     private CompletableFuture<Next> note(Stored stored, TableDefinition table, String position) {
@@ -143,11 +153,15 @@ final class ExpiryPass implements Workers.Work {
     }
 
     private CompletableFuture<Boolean> rewrite(Key key, int attemptsLeft) {
-        return namespace.read(key)
+        return namespace
+                .read(key)
                 .thenCompose(read -> cache.get(name, any -> true).thenCompose(table -> rewrite(key, read, table)))
                 .thenCompose(done -> {
                     if (!done && attemptsLeft == 1) {
-                        throw new Refusal(Refusal.Kind.CONFLICT, "the pass for TTL", "another client keeps writing an item with the wrong expiry");
+                        throw new Refusal(
+                                Refusal.Kind.CONFLICT,
+                                "the pass for TTL",
+                                "another client keeps writing an item with the wrong expiry");
                     }
                     return done ? completedFuture(true) : rewrite(key, attemptsLeft - 1);
                 });

@@ -2,6 +2,7 @@ package dev.quorate.dynamodb.tables;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.gateway.refusals.Refusals;
 import dev.quorate.gateway.steps.Deadline;
@@ -72,7 +73,9 @@ record Namespace(String name, Catalog.Ports ports, Loop loop, Duration deadline,
     private CompletableFuture<Boolean> hasKeysFrom(String bucket, String position) {
         return scan(bucket, position).thenCompose(page -> {
             String next = page.next();
-            return page.entries().isEmpty() && next != null ? hasKeysFrom(bucket, next) : completedFuture(!page.entries().isEmpty());
+            return page.entries().isEmpty() && next != null
+                    ? hasKeysFrom(bucket, next)
+                    : completedFuture(!page.entries().isEmpty());
         });
     }
 
@@ -81,8 +84,11 @@ record Namespace(String name, Catalog.Ports ports, Loop loop, Duration deadline,
     }
 
     /** Continues with {@code recovery} after a refusal of that kind. */
-    static <T> CompletableFuture<T> recover(CompletableFuture<T> call, Refusal.Kind kind, Function<Refusal, CompletableFuture<T>> recovery) {
-        return call.exceptionallyCompose(failure ->
-                Refusals.unwrapped(failure) instanceof Refusal refusal && refusal.kind() == kind ? recovery.apply(refusal) : failedFuture(failure));
+    static <T> CompletableFuture<T> recover(
+            CompletableFuture<T> call, Refusal.Kind kind, Function<Refusal, CompletableFuture<T>> recovery) {
+        return call.exceptionallyCompose(
+                failure -> Refusals.unwrapped(failure) instanceof Refusal refusal && refusal.kind() == kind
+                        ? recovery.apply(refusal)
+                        : failedFuture(failure));
     }
 }

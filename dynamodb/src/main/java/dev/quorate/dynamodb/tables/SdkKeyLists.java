@@ -1,6 +1,7 @@
 package dev.quorate.dynamodb.tables;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.quorate.gateway.store.Key;
 import dev.quorate.gateway.store.SdkStore;
 import dev.quorate.gateway.store.Value;
@@ -26,9 +27,13 @@ public final class SdkKeyLists implements KeyLists {
     }
 
     @Override
-    public CompletableFuture<List<Entry>> query(String bucket, String prefix, String after, int limit, Duration timeout) {
+    public CompletableFuture<List<Entry>> query(
+            String bucket, String prefix, String after, int limit, Duration timeout) {
         return completedFuture(QueryOptions.DEFAULT)
-                .thenCompose(options -> store.bucket(bucket).queryAsync(prefix, options.withAfter(after).withLimit(limit).withTimeout(timeout)))
+                .thenCompose(options -> store.bucket(bucket)
+                        .queryAsync(
+                                prefix,
+                                options.withAfter(after).withLimit(limit).withTimeout(timeout)))
                 .thenApply(found -> entriesOf(bucket, found));
     }
 
@@ -36,9 +41,14 @@ public final class SdkKeyLists implements KeyLists {
     public CompletableFuture<Page> scan(String bucket, String position, int limit, Duration timeout) {
         return completedFuture(ScanOptions.DEFAULT).thenCompose(all -> {
             Scan<byte[]> scan = store.bucket(bucket)
-                    .scan(position.isEmpty() ? all : all.withHashRange(HEX.parseHex(position), HEX.parseHex(LAST_HASH)));
+                    .scan(
+                            position.isEmpty()
+                                    ? all
+                                    : all.withHashRange(HEX.parseHex(position), HEX.parseHex(LAST_HASH)));
             return scan.nextPageAsync(limit, timeout)
-                    .thenApply(found -> new Page(entriesOf(bucket, found), scan.nextHash().map(HEX::formatHex).orElse(null)));
+                    .thenApply(found -> new Page(
+                            entriesOf(bucket, found),
+                            scan.nextHash().map(HEX::formatHex).orElse(null)));
         });
     }
 
@@ -47,7 +57,8 @@ public final class SdkKeyLists implements KeyLists {
     }
 
     private static Entry entryOf(String bucket, ScanEntry<byte[]> entry) {
-        long expiryMillis = entry.versioned().expiresAt().map(Instant::toEpochMilli).orElse(Value.NEVER);
+        long expiryMillis =
+                entry.versioned().expiresAt().map(Instant::toEpochMilli).orElse(Value.NEVER);
         return new Entry(new Key(bucket, entry.keyBytes()), new Value(entry.value(), expiryMillis));
     }
 }

@@ -3,8 +3,10 @@ package dev.quorate.dynamodb.tables;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import dev.quorate.dynamodb.requests.DynamoException;
 import dev.quorate.dynamodb.requests.ErrorType;
+import dev.quorate.dynamodb.tables.Definitions.Stored;
 import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.gateway.steps.Deadline;
 import dev.quorate.proto.admin.v1.Bucket;
@@ -17,8 +19,6 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-
-import dev.quorate.dynamodb.tables.Definitions.Stored;
 
 /**
  * Stores the changes that clients ask for (DB4). It first makes sure that this gateway could carry a change out. It holds the answer until that is done, since
@@ -35,7 +35,11 @@ final class TableChanges {
     private final Workers<BucketReconciler> reconcilers;
     private final RandomGenerator random;
 
-    TableChanges(Namespace namespace, Definitions definitions, Workers<BucketReconciler> reconcilers, RandomGenerator random) {
+    TableChanges(
+            Namespace namespace,
+            Definitions definitions,
+            Workers<BucketReconciler> reconcilers,
+            RandomGenerator random) {
         this.namespace = namespace;
         this.definitions = definitions;
         this.reconcilers = reconcilers;
@@ -45,9 +49,13 @@ final class TableChanges {
     CompletableFuture<TableDefinition> create(TableCreation creation) {
         String name = creation.tableName();
         String id = newId();
-        Function<Stored, TableDefinition> change = stored -> creation.define(stored.table(), id, namespace.loop().wallMillis());
+        Function<Stored, TableDefinition> change =
+                stored -> creation.define(stored.table(), id, namespace.loop().wallMillis());
         // The bucket of a namespace that an operator has just dropped is created again.
-        return Namespace.recover(definitions.read(name).thenApply(change).thenApply(valid -> true), Refusal.Kind.UNAVAILABLE, late -> completedFuture(true))
+        return Namespace.recover(
+                        definitions.read(name).thenApply(change).thenApply(valid -> true),
+                        Refusal.Kind.UNAVAILABLE,
+                        late -> completedFuture(true))
                 .thenCompose(valid -> checkedView())
                 .thenCompose(view -> requireNamespace(view).thenCompose(ready -> requireFreeBucket(view, name, change)))
                 .thenCompose(free -> store(name, change, namespace.deadlineIn(namespace.deadline())))
@@ -57,7 +65,8 @@ final class TableChanges {
     /** @param change throws a {@link DynamoException} if it does not fit the table */
     CompletableFuture<TableDefinition> change(String name, UnaryOperator<TableDefinition> change) {
         Function<Stored, TableDefinition> ofStored = stored -> change.apply(stored.existing(name));
-        return definitions.read(name)
+        return definitions
+                .read(name)
                 .thenApply(ofStored)
                 .thenCompose(valid -> checkedView())
                 .thenCompose(view -> store(name, ofStored, namespace.deadlineIn(namespace.deadline())))
@@ -66,37 +75,48 @@ final class TableChanges {
 
     /** A UUID of version 4. */
     private String newId() {
-        return new UUID((random.nextLong() & ~0xf000L) | 0x4000L, (random.nextLong() >>> 2) | Long.MIN_VALUE).toString();
+        return new UUID((random.nextLong() & ~0xf000L) | 0x4000L, (random.nextLong() >>> 2) | Long.MIN_VALUE)
+                .toString();
     }
 
     private CompletableFuture<ClusterView> checkedView() {
-        CompletableFuture<ClusterView> view = namespace.administer(Administration::view).thenApply(found -> {
-            if (found.level() < MIN_LEVEL) {
-                throw DynamoException.validation(
-                        "The cluster has level %d, and tables need level %d; nothing was changed. Upgrade all nodes, and run: kvctl cluster upgrade"
-                                .formatted(found.level(), MIN_LEVEL));
-            }
-            return found;
-        });
-        return Namespace.recover(view, Refusal.Kind.DENIED, denied -> failedFuture(new Refusal(
+        CompletableFuture<ClusterView> view = namespace
+                .administer(Administration::view)
+                .thenApply(found -> {
+                    if (found.level() < MIN_LEVEL) {
+                        throw DynamoException.validation(
+                                "The cluster has level %d, and tables need level %d; nothing was changed. Upgrade all nodes, and run: kvctl cluster upgrade"
+                                        .formatted(found.level(), MIN_LEVEL));
+                    }
+                    return found;
+                });
+        return Namespace.recover(
+                view,
                 Refusal.Kind.DENIED,
-                "a change of a table",
-                "only a gateway whose user is an admin of the cluster changes tables; nothing was changed. " + denied.getMessage())));
+                denied -> failedFuture(new Refusal(
+                        Refusal.Kind.DENIED,
+                        "a change of a table",
+                        "only a gateway whose user is an admin of the cluster changes tables; nothing was changed. "
+                                + denied.getMessage())));
     }
 
     private CompletableFuture<Boolean> requireNamespace(ClusterView view) {
         Bucket wanted = NativeBuckets.ofNamespace(namespace.name());
-        Predicate<Bucket> fits = known -> NativeBuckets.isLinearizable(known) && known.getSeparator().equals(wanted.getSeparator());
+        Predicate<Bucket> fits = known ->
+                NativeBuckets.isLinearizable(known) && known.getSeparator().equals(wanted.getSeparator());
         if (view.allKnow(namespace.name(), fits)) {
             return completedFuture(true);
         }
         if (!view.buckets(namespace.name()).allMatch(fits)) {
-            throw DynamoException.validation("The bucket " + namespace.name()
-                    + " is not linearizable with the separator /, so it cannot hold the definitions of tables; start the gateway with another --namespace");
+            throw DynamoException.validation(
+                    "The bucket " + namespace.name()
+                            + " is not linearizable with the separator /, so it cannot hold the definitions of tables; start the gateway with another --namespace");
         }
-        CompletableFuture<Boolean> created = namespace.administer(admin -> admin.createBucket(wanted))
+        CompletableFuture<Boolean> created = namespace
+                .administer(admin -> admin.createBucket(wanted))
                 .thenCompose(bucket -> awaitNamespace(namespace.deadlineIn(namespace.deadline())));
-        return Namespace.recover(created, Refusal.Kind.LIMIT, refused -> failedFuture(refusedByCluster(refused.getMessage())));
+        return Namespace.recover(
+                created, Refusal.Kind.LIMIT, refused -> failedFuture(refusedByCluster(refused.getMessage())));
     }
 
     /** No table may exist while a node denies the bucket, because a gateway takes that for a namespace without tables. */
@@ -113,21 +133,28 @@ final class TableChanges {
     }
 
     /** A new table must be empty, and must not drop what somebody has stored or restored under its bucket's name. */
-    private CompletableFuture<Boolean> requireFreeBucket(ClusterView view, String name, Function<Stored, TableDefinition> change) {
+    private CompletableFuture<Boolean> requireFreeBucket(
+            ClusterView view, String name, Function<Stored, TableDefinition> change) {
         String bucket = namespace.bucket(name);
         if (view.buckets(bucket).findAny().isEmpty()) {
             return completedFuture(true);
         }
-        CompletableFuture<Boolean> taken = view.buckets(bucket).allMatch(NativeBuckets::isLinearizable) ? namespace.hasKeys(bucket) : completedFuture(true);
+        CompletableFuture<Boolean> taken = view.buckets(bucket).allMatch(NativeBuckets::isLinearizable)
+                ? namespace.hasKeys(bucket)
+                : completedFuture(true);
         // The bucket may be that of a table which another client has just created.
-        return taken.thenCompose(isTaken -> !isTaken ? completedFuture(true) : definitions.read(name).thenApply(change).thenApply(valid -> {
-            throw new DynamoException(
-                    ErrorType.RESOURCE_IN_USE,
-                    "The bucket %1$s belongs to no table, but has keys or another type; choose another name, or remove it: kvctl bucket drop %1$s".formatted(bucket));
-        }));
+        return taken.thenCompose(isTaken -> !isTaken
+                ? completedFuture(true)
+                : definitions.read(name).thenApply(change).thenApply(valid -> {
+                    throw new DynamoException(
+                            ErrorType.RESOURCE_IN_USE,
+                            "The bucket %1$s belongs to no table, but has keys or another type; choose another name, or remove it: kvctl bucket drop %1$s"
+                                    .formatted(bucket));
+                }));
     }
 
-    private CompletableFuture<TableDefinition> store(String name, Function<Stored, TableDefinition> change, Deadline deadline) {
+    private CompletableFuture<TableDefinition> store(
+            String name, Function<Stored, TableDefinition> change, Deadline deadline) {
         return definitions.read(name).thenCompose(stored -> {
             TableDefinition next = change.apply(stored);
             return definitions.replace(stored, next).thenCompose(replaced -> {
@@ -136,7 +163,9 @@ final class TableChanges {
                 }
                 if (deadline.leftNanos() <= 0) {
                     throw new Refusal(
-                            Refusal.Kind.CONFLICT, "a change of a table", "other changes of the table kept coming first; nothing was changed. Try again");
+                            Refusal.Kind.CONFLICT,
+                            "a change of a table",
+                            "other changes of the table kept coming first; nothing was changed. Try again");
                 }
                 return pause(random.nextLong(POLL_NANOS)).thenCompose(paused -> store(name, change, deadline));
             });
@@ -156,17 +185,23 @@ final class TableChanges {
             if (written.status() == TableDefinition.Status.DELETING) {
                 return completedFuture(written);
             }
-            return definitions.read(written.name()).handle((stored, failure) -> outcome(written, failure == null ? stored.table() : null, reconciler.refusal()));
+            return definitions
+                    .read(written.name())
+                    .handle((stored, failure) ->
+                            outcome(written, failure == null ? stored.table() : null, reconciler.refusal()));
         });
     }
 
-    private static TableDefinition outcome(TableDefinition written, @Nullable TableDefinition present, @Nullable String refusal) {
+    private static TableDefinition outcome(
+            TableDefinition written, @Nullable TableDefinition present, @Nullable String refusal) {
         boolean same = present != null && present.id().equals(written.id());
         TableDefinition table = same ? requireNonNull(present) : written;
-        boolean lacksIndex = written.indexes().stream().filter(index -> index.status() == IndexDefinition.Status.CREATING).anyMatch(index -> {
-            IndexDefinition now = table.index(index.name());
-            return now == null || now.status() == IndexDefinition.Status.DELETING;
-        });
+        boolean lacksIndex = written.indexes().stream()
+                .filter(index -> index.status() == IndexDefinition.Status.CREATING)
+                .anyMatch(index -> {
+                    IndexDefinition now = table.index(index.name());
+                    return now == null || now.status() == IndexDefinition.Status.DELETING;
+                });
         boolean gone = table.status() == TableDefinition.Status.DELETED;
         if (refusal != null && (gone || lacksIndex)) {
             throw refusedByCluster(refusal);
@@ -175,7 +210,8 @@ final class TableChanges {
     }
 
     private static DynamoException refusedByCluster(@Nullable String cause) {
-        return new DynamoException(ErrorType.LIMIT_EXCEEDED, "The cluster has refused to create the table or the index: " + cause);
+        return new DynamoException(
+                ErrorType.LIMIT_EXCEEDED, "The cluster has refused to create the table or the index: " + cause);
     }
 
     private CompletableFuture<Boolean> pause(long nanos) {

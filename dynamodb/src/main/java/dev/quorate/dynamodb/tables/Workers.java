@@ -165,9 +165,14 @@ final class Workers<W extends Workers.Work> {
             // Only the reason of a failed read or write, since its message may quote a key.
             String cause = failure instanceof Refusal refusal && refusal.isFromCluster()
                     ? refusal.subject()
-                    : failure instanceof DynamoException ? failure.getMessage() : Refusals.of(failure).getMessage();
-            namespace.log().accept("warning: this gateway cannot finish the change of the table " + table + ": " + cause
-                    + ". Any gateway that reads the table's definition tries again, this one after " + REST.toSeconds() + " s");
+                    : failure instanceof DynamoException
+                            ? failure.getMessage()
+                            : Refusals.of(failure).getMessage();
+            namespace
+                    .log()
+                    .accept("warning: this gateway cannot finish the change of the table " + table + ": " + cause
+                            + ". Any gateway that reads the table's definition tries again, this one after "
+                            + REST.toSeconds() + " s");
             schedule(REST.toNanos(), this::end);
         }
 

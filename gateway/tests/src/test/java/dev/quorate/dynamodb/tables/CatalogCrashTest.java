@@ -1,17 +1,5 @@
 package dev.quorate.dynamodb.tables;
 
-import org.junit.jupiter.api.Tag;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.function.Predicate;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-
 import static dev.quorate.dynamodb.tables.VirtualCluster.BUCKET;
 import static dev.quorate.dynamodb.tables.VirtualCluster.DROP_INDEX;
 import static dev.quorate.dynamodb.tables.VirtualCluster.NAMED;
@@ -19,8 +7,19 @@ import static dev.quorate.dynamodb.tables.VirtualCluster.PLAIN;
 import static dev.quorate.dynamodb.tables.VirtualCluster.SORTED;
 import static dev.quorate.dynamodb.tables.VirtualCluster.addIndex;
 import static dev.quorate.dynamodb.tables.VirtualCluster.timeToLive;
-import dev.quorate.dynamodb.tables.VirtualCluster.Gateway;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.dynamodb.tables.VirtualCluster.Call;
+import dev.quorate.dynamodb.tables.VirtualCluster.Gateway;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A gateway dies at each call that a change takes, and another one finishes the change. */
 @Tag("full")
@@ -31,8 +30,14 @@ class CatalogCrashTest {
         DELETE("DeleteTable", NAMED, table -> table == null),
         ADD_INDEX("UpdateTable", addIndex("x"), table -> table.index("by-x") != null),
         DELETE_INDEX("UpdateTable", DROP_INDEX, table -> table.index("by-x") == null),
-        ENABLE_TTL("UpdateTimeToLive", timeToLive(true), table -> table.timeToLive().expiringAttribute() != null),
-        DISABLE_TTL("UpdateTimeToLive", timeToLive(false), table -> table.timeToLive().expiringAttribute() == null);
+        ENABLE_TTL(
+                "UpdateTimeToLive",
+                timeToLive(true),
+                table -> table.timeToLive().expiringAttribute() != null),
+        DISABLE_TTL(
+                "UpdateTimeToLive",
+                timeToLive(false),
+                table -> table.timeToLive().expiringAttribute() == null);
 
         final String operation;
         final String request;
@@ -94,10 +99,14 @@ class CatalogCrashTest {
         cluster.run(Duration.ofSeconds(30));
 
         String where = change + " " + end + " after " + calls + " calls";
-        assertThat(cluster.isSettled() && change.isStored.test(cluster.table())).as(where).isTrue();
+        assertThat(cluster.isSettled() && change.isStored.test(cluster.table()))
+                .as(where)
+                .isTrue();
         assertThat(cluster.items()).as(where).hasSize(change == Change.DELETE ? 0 : items);
         assertThat(cluster.administration.bucket(BUCKET) == null).as(where).isEqualTo(change == Change.DELETE);
-        assertThat(cluster.administration.index(BUCKET, "by-x") != null).as(where).isEqualTo(change == Change.ADD_INDEX);
+        assertThat(cluster.administration.index(BUCKET, "by-x") != null)
+                .as(where)
+                .isEqualTo(change == Change.ADD_INDEX);
         // Before its change is stored, a request may still apply to the next table.
         if (end == End.RESUMES && stored) {
             resume(cluster, survivor, dying, made.subList(calls, made.size()));
@@ -172,6 +181,8 @@ class CatalogCrashTest {
         cluster.runUntil(cluster::isSettled);
 
         assertThat(Collections.frequency(pages, "scan")).isEqualTo(2);
-        assertThat(dying.catalog.counts().rewrittenItems() + survivor.catalog.counts().rewrittenItems()).isEqualTo(600);
+        assertThat(dying.catalog.counts().rewrittenItems()
+                        + survivor.catalog.counts().rewrittenItems())
+                .isEqualTo(600);
     }
 }

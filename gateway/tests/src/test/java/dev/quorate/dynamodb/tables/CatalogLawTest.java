@@ -1,22 +1,6 @@
 package dev.quorate.dynamodb.tables;
 
-import org.junit.jupiter.api.Tag;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.quorate.dynamodb.requests.DynamoException;
-import dev.quorate.gateway.refusals.Refusal;
-import dev.quorate.gateway.refusals.Refusals;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.HashSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
-
+import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.dynamodb.tables.VirtualCluster.DEADLINE;
 import static dev.quorate.dynamodb.tables.VirtualCluster.DROP_INDEX;
 import static dev.quorate.dynamodb.tables.VirtualCluster.NAMED;
@@ -25,10 +9,24 @@ import static dev.quorate.dynamodb.tables.VirtualCluster.SORTED;
 import static dev.quorate.dynamodb.tables.VirtualCluster.TABLE;
 import static dev.quorate.dynamodb.tables.VirtualCluster.addIndex;
 import static dev.quorate.dynamodb.tables.VirtualCluster.timeToLive;
-import dev.quorate.dynamodb.tables.VirtualCluster.Gateway;
-import static dev.quorate.core.Seeds.forEachSeed;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
+import dev.quorate.dynamodb.requests.DynamoException;
+import dev.quorate.dynamodb.tables.VirtualCluster.Gateway;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.refusals.Refusals;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Gateways race on one name. {@link VirtualCluster} checks after each call that the table has its bucket and indexes, and each item its key and expiry. */
 class CatalogLawTest {
@@ -57,11 +55,14 @@ class CatalogLawTest {
                     .toList();
             cluster.run(Duration.ofSeconds(2));
 
-            assertThat(answers.stream().map(answer -> answer.handle((json, failure) -> failure == null
-                                    ? json.at("/TableDescription/TableId").asString()
-                                    : Refusals.unwrapped(failure).getMessage())
-                            .getNow("no answer")))
-                    .containsExactlyInAnyOrder(cluster.table().id(), "Table already exists: things", "Table already exists: things");
+            assertThat(answers.stream()
+                            .map(answer -> answer.handle((json, failure) -> failure == null
+                                            ? json.at("/TableDescription/TableId")
+                                                    .asString()
+                                            : Refusals.unwrapped(failure).getMessage())
+                                    .getNow("no answer")))
+                    .containsExactlyInAnyOrder(
+                            cluster.table().id(), "Table already exists: things", "Table already exists: things");
             assertThat(cluster.isSettled()).isTrue();
         });
     }
@@ -78,10 +79,15 @@ class CatalogLawTest {
             List<CompletableFuture<?>> answers = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 List<String> request = REQUESTS.get(random.nextInt(REQUESTS.size()));
-                answers.add(gateways.get(random.nextInt(3)).send(request.get(0), request.get(1)).thenRun(() -> succeeded.add(request)));
+                answers.add(gateways.get(random.nextInt(3))
+                        .send(request.get(0), request.get(1))
+                        .thenRun(() -> succeeded.add(request)));
                 String id = "item" + random.nextInt(4);
-                answers.add(gateways.get(random.nextInt(3)).catalog.table(TABLE)
-                        .thenAccept(table -> cluster.after(random.nextLong(2 * DEADLINE.toMillis()), () -> cluster.put(table, id))));
+                answers.add(gateways.get(random.nextInt(3))
+                        .catalog
+                        .table(TABLE)
+                        .thenAccept(table ->
+                                cluster.after(random.nextLong(2 * DEADLINE.toMillis()), () -> cluster.put(table, id))));
                 cluster.administration.lag(random.nextInt(10) == 0);
                 cluster.run(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 50 : 2000)));
             }
@@ -92,8 +98,13 @@ class CatalogLawTest {
             gateways.get(0).call("ListTables", "{}");
             cluster.run(Duration.ofMinutes(1));
             assertThat(cluster.isSettled()).isTrue();
-            assertThat(answers).allMatch(answer -> answer.handle((done, failure) -> failure == null || isExpected(failure)).getNow(false));
-            assertThat(gateways).allMatch(gateway -> gateway.catalog.counts().unfinishedChanges() + gateway.catalog.counts().cachedTables() == 0);
+            assertThat(answers)
+                    .allMatch(answer -> answer.handle((done, failure) -> failure == null || isExpected(failure))
+                            .getNow(false));
+            assertThat(gateways)
+                    .allMatch(gateway -> gateway.catalog.counts().unfinishedChanges()
+                                    + gateway.catalog.counts().cachedTables()
+                            == 0);
         });
         if (Seeds.runsAllSeeds()) {
             assertThat(succeeded).containsAll(REQUESTS);
@@ -101,13 +112,17 @@ class CatalogLawTest {
     }
 
     private static boolean isExpected(Throwable failure) {
-        return Refusals.unwrapped(failure) instanceof DynamoException || Refusals.of(failure).kind() != Refusal.Kind.FAILED;
+        return Refusals.unwrapped(failure) instanceof DynamoException
+                || Refusals.of(failure).kind() != Refusal.Kind.FAILED;
     }
 
     /** A write lands within its deadline, or never. Any other call may land at any time, and any answer may be late. */
-    private static void carry(VirtualCluster cluster, SplittableRandom random, VirtualCluster.Call call, String method) {
+    private static void carry(
+            VirtualCluster cluster, SplittableRandom random, VirtualCluster.Call call, String method) {
         int fate = random.nextInt(100);
-        long lands = fate < 90 ? random.nextInt(10) : random.nextLong(method.equals("replace") ? DEADLINE.toMillis() : 15_000);
+        long lands = fate < 90
+                ? random.nextInt(10)
+                : random.nextLong(method.equals("replace") ? DEADLINE.toMillis() : 15_000);
         if (fate != 0) {
             cluster.after(lands, call::land);
         }

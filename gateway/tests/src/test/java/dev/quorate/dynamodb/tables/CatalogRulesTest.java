@@ -1,13 +1,5 @@
 package dev.quorate.dynamodb.tables;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static dev.quorate.dynamodb.tables.VirtualCluster.DEADLINE;
 import static dev.quorate.dynamodb.tables.VirtualCluster.NAMED;
 import static dev.quorate.dynamodb.tables.VirtualCluster.PLAIN;
@@ -16,10 +8,18 @@ import static dev.quorate.dynamodb.tables.VirtualCluster.TABLE;
 import static dev.quorate.dynamodb.tables.VirtualCluster.addIndex;
 import static dev.quorate.dynamodb.tables.VirtualCluster.creation;
 import static dev.quorate.dynamodb.tables.VirtualCluster.timeToLive;
-import dev.quorate.dynamodb.tables.VirtualCluster.Gateway;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quorate.core.mistakes.Planted;
 import dev.quorate.core.mistakes.WithMistakes;
 import dev.quorate.dynamodb.tables.VirtualCluster.Call;
+import dev.quorate.dynamodb.tables.VirtualCluster.Gateway;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** For each rule of the catalog, the order of events that needs it, and a planted mistake that this order shows. */
 class CatalogRulesTest {
@@ -32,13 +32,17 @@ class CatalogRulesTest {
 
     @ParameterizedTest
     @WithMistakes
-    @ValueSource(strings = {
-        "KEEPS_A_DEFINITION_LONGER", "AGES_FROM_THE_ANSWER", "CREATES_WITHOUT_WAITING", "FORGETS_A_DELETED_TABLE", "WAITS_FOR_ONE_DEADLINE", "SCANS_WITHOUT_WAITING",
-        "REWRITES_BY_AN_OLD_DEFINITION", "DENIES_BY_AN_EARLIER_READ", "KEEPS_A_CONTRADICTED_READ", "DROPS_WITHOUT_PROOF", "DOES_NOT_AWAIT_THE_NODES", "TAKES_OVER_KEYS"
-    })
+    @ValueSource(
+            strings = {
+                "KEEPS_A_DEFINITION_LONGER", "AGES_FROM_THE_ANSWER", "CREATES_WITHOUT_WAITING",
+                        "FORGETS_A_DELETED_TABLE", "WAITS_FOR_ONE_DEADLINE", "SCANS_WITHOUT_WAITING",
+                "REWRITES_BY_AN_OLD_DEFINITION", "DENIES_BY_AN_EARLIER_READ", "KEEPS_A_CONTRADICTED_READ",
+                        "DROPS_WITHOUT_PROOF", "DOES_NOT_AWAIT_THE_NODES", "TAKES_OVER_KEYS"
+            })
     void aPlantedMistakeIsCaught(String mistake) {
         Runnable test = switch (mistake) {
-            case "KEEPS_A_DEFINITION_LONGER", "SCANS_WITHOUT_WAITING", "WAITS_FOR_ONE_DEADLINE" -> this::noWriteWithTheFormerTimeToLiveEscapesThePass;
+            case "KEEPS_A_DEFINITION_LONGER", "SCANS_WITHOUT_WAITING", "WAITS_FOR_ONE_DEADLINE" ->
+                this::noWriteWithTheFormerTimeToLiveEscapesThePass;
             case "AGES_FROM_THE_ANSWER" -> this::aSlowReadGivesNoOldDefinition;
             case "CREATES_WITHOUT_WAITING" -> this::noKeyOfTheFormerFormReachesANewTable;
             case "FORGETS_A_DELETED_TABLE" -> this::noExpiryOfTheFormerTableReachesANewOne;
@@ -49,7 +53,9 @@ class CatalogRulesTest {
             case "TAKES_OVER_KEYS" -> this::writesOfTheFormerTableDoNotEnterThroughALateBucket;
             default -> this::aTableIsNotActiveBeforeAllNodesKnowIt;
         };
-        assertThatThrownBy(() -> Planted.during(mistake, test)).isInstanceOf(AssertionError.class).hasMessageNotContaining(mistake);
+        assertThatThrownBy(() -> Planted.during(mistake, test))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageNotContaining(mistake);
     }
 
     @Test
@@ -57,7 +63,10 @@ class CatalogRulesTest {
         one.call("CreateTable", PLAIN);
         writeSlowlyThrough(other);
         one.call("DeleteTable", NAMED);
-        assertThat(one.call("CreateTable", SORTED).at("/TableDescription/TableStatus").asString()).isEqualTo("ACTIVE");
+        assertThat(one.call("CreateTable", SORTED)
+                        .at("/TableDescription/TableStatus")
+                        .asString())
+                .isEqualTo("ACTIVE");
         cluster.run(Duration.ofSeconds(20));
         assertThat(cluster.items()).isNotEmpty();
     }
@@ -106,7 +115,9 @@ class CatalogRulesTest {
         for (int i = 0; i < 50; i++) {
             String id = "item" + i;
             cluster.after(200L * i, () -> {
-                var unused = gateway.catalog.table(TABLE).thenAccept(table -> cluster.after(LATEST_WRITE_MILLIS, () -> cluster.put(table, id)));
+                var unused = gateway.catalog
+                        .table(TABLE)
+                        .thenAccept(table -> cluster.after(LATEST_WRITE_MILLIS, () -> cluster.put(table, id)));
             });
         }
     }
@@ -189,7 +200,10 @@ class CatalogRulesTest {
     void aTableIsNotActiveBeforeAllNodesKnowIt() {
         one.call("CreateTable", creation("others"));
         cluster.administration.lag(true);
-        assertThat(one.call("CreateTable", PLAIN).at("/TableDescription/TableStatus").asString()).isEqualTo("CREATING");
+        assertThat(one.call("CreateTable", PLAIN)
+                        .at("/TableDescription/TableStatus")
+                        .asString())
+                .isEqualTo("CREATING");
         cluster.administration.lag(false);
         cluster.runUntil(cluster::isSettled);
 

@@ -1,20 +1,5 @@
 package dev.quorate.dynamodb.tables;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.quorate.dynamodb.requests.DynamoException;
-import dev.quorate.dynamodb.requests.ErrorType;
-import dev.quorate.gateway.refusals.Refusal;
-import dev.quorate.proto.admin.v1.Index;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
-
 import static dev.quorate.dynamodb.tables.VirtualCluster.BUCKET;
 import static dev.quorate.dynamodb.tables.VirtualCluster.DROP_INDEX;
 import static dev.quorate.dynamodb.tables.VirtualCluster.NAMED;
@@ -24,8 +9,23 @@ import static dev.quorate.dynamodb.tables.VirtualCluster.TABLE;
 import static dev.quorate.dynamodb.tables.VirtualCluster.addIndex;
 import static dev.quorate.dynamodb.tables.VirtualCluster.creation;
 import static dev.quorate.dynamodb.tables.VirtualCluster.timeToLive;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.dynamodb.requests.DynamoException;
+import dev.quorate.dynamodb.requests.ErrorType;
 import dev.quorate.dynamodb.tables.VirtualCluster.Gateway;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.proto.admin.v1.Index;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The calls on tables as a client sees them. */
 class CatalogTest {
@@ -39,13 +39,22 @@ class CatalogTest {
         Gateway other = cluster.gateway();
         for (int round = 0; round < 5; round++) {
             long start = cluster.loop.nanos();
-            assertThat(gateway.call("CreateTable", SORTED).at("/TableDescription/TableStatus").asString()).isEqualTo("ACTIVE");
+            assertThat(gateway.call("CreateTable", SORTED)
+                            .at("/TableDescription/TableStatus")
+                            .asString())
+                    .isEqualTo("ACTIVE");
             assertThat(gateway.definition()).isEqualTo(cluster.table());
             assertThat(cluster.items()).isEmpty();
             cluster.put(other.definition(), "a");
-            assertThat(gateway.call("DeleteTable", NAMED).at("/TableDescription/TableStatus").asString()).isEqualTo("DELETING");
+            assertThat(gateway.call("DeleteTable", NAMED)
+                            .at("/TableDescription/TableStatus")
+                            .asString())
+                    .isEqualTo("DELETING");
             assertFails(gateway::definition, ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found");
-            assertFails(() -> gateway.call("DescribeTable", NAMED), ErrorType.RESOURCE_NOT_FOUND, "Table: things not found");
+            assertFails(
+                    () -> gateway.call("DescribeTable", NAMED),
+                    ErrorType.RESOURCE_NOT_FOUND,
+                    "Table: things not found");
             assertThat(Duration.ofNanos(cluster.loop.nanos() - start)).isLessThan(Duration.ofSeconds(1));
         }
         cluster.run(Duration.ofMinutes(1));
@@ -71,7 +80,9 @@ class CatalogTest {
     void neitherUnknownNorIdleTablesStayInMemory() {
         gateway.call("CreateTable", PLAIN);
         gateway.definition();
-        List<CompletableFuture<TableDefinition>> unknown = IntStream.range(0, 100).mapToObj(i -> gateway.catalog.table("unknown" + i % 50)).toList();
+        List<CompletableFuture<TableDefinition>> unknown = IntStream.range(0, 100)
+                .mapToObj(i -> gateway.catalog.table("unknown" + i % 50))
+                .toList();
         cluster.run(Duration.ofMillis(10));
         assertThat(unknown).allMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(gateway.catalog.counts().cachedTables()).isOne();
@@ -90,8 +101,12 @@ class CatalogTest {
         CompletableFuture<Map<String, TableDefinition>> both = gateway.catalog.tables(List.of(TABLE, "others"));
         cluster.after(700, slow.join()::deliver);
 
-        assertThat(cluster.await(both).get(TABLE).timeToLive().expiringAttribute()).isEqualTo("ends");
-        assertFails(() -> cluster.await(gateway.catalog.tables(List.of(TABLE, "missing"))), ErrorType.RESOURCE_NOT_FOUND, "not found");
+        assertThat(cluster.await(both).get(TABLE).timeToLive().expiringAttribute())
+                .isEqualTo("ends");
+        assertFails(
+                () -> cluster.await(gateway.catalog.tables(List.of(TABLE, "missing"))),
+                ErrorType.RESOURCE_NOT_FOUND,
+                "not found");
     }
 
     @Test
@@ -114,28 +129,39 @@ class CatalogTest {
     @Test
     void listsTablesInPagesWithoutTheDeletedOnes() {
         assertThat(gateway.call("ListTables", "{}")).hasToString("{\"TableNames\":[]}");
-        Stream.of("eee", "bbb", "ccc", "aaa", "ddd", "fff").forEach(name -> gateway.call("CreateTable", creation(name)));
+        Stream.of("eee", "bbb", "ccc", "aaa", "ddd", "fff")
+                .forEach(name -> gateway.call("CreateTable", creation(name)));
         Stream.of("bbb", "ccc", "fff").forEach(name -> gateway.call("DeleteTable", "{'TableName': '" + name + "'}"));
 
-        assertThat(gateway.call("ListTables", "{'Limit': 2}")).hasToString("{\"TableNames\":[\"aaa\",\"ddd\"],\"LastEvaluatedTableName\":\"ddd\"}");
-        assertThat(gateway.call("ListTables", "{'Limit': 2, 'ExclusiveStartTableName': 'aaa'}")).hasToString("{\"TableNames\":[\"ddd\",\"eee\"]}");
-        assertFails(() -> gateway.call("ListTables", "{'Limit': 101}"), ErrorType.VALIDATION, "less than or equal to 100");
+        assertThat(gateway.call("ListTables", "{'Limit': 2}"))
+                .hasToString("{\"TableNames\":[\"aaa\",\"ddd\"],\"LastEvaluatedTableName\":\"ddd\"}");
+        assertThat(gateway.call("ListTables", "{'Limit': 2, 'ExclusiveStartTableName': 'aaa'}"))
+                .hasToString("{\"TableNames\":[\"ddd\",\"eee\"]}");
+        assertFails(
+                () -> gateway.call("ListTables", "{'Limit': 101}"), ErrorType.VALIDATION, "less than or equal to 100");
     }
 
     @Test
     void anIndexIsCreatingUntilItsBuildEnds() {
         gateway.call("CreateTable", PLAIN);
         cluster.administration.holdsBuilds = true;
-        assertThat(gateway.call("UpdateTable", addIndex("x")).at("/TableDescription/GlobalSecondaryIndexes/0/IndexStatus").asString()).isEqualTo("CREATING");
+        assertThat(gateway.call("UpdateTable", addIndex("x"))
+                        .at("/TableDescription/GlobalSecondaryIndexes/0/IndexStatus")
+                        .asString())
+                .isEqualTo("CREATING");
         assertFails(() -> cluster.await(gateway.catalog.source(TABLE, "by-x")), ErrorType.VALIDATION, "backfilling");
 
         cluster.administration.finishBuilds();
         cluster.runUntil(cluster::isSettled);
-        assertThat(cluster.await(gateway.catalog.source(TABLE, "by-x")).index().name()).isEqualTo("by-x");
+        assertThat(cluster.await(gateway.catalog.source(TABLE, "by-x")).index().name())
+                .isEqualTo("by-x");
 
         gateway.call("UpdateTable", DROP_INDEX);
         assertThat(cluster.administration.index(BUCKET, "by-x")).isNull();
-        assertFails(() -> cluster.await(gateway.catalog.source(TABLE, "by-x")), ErrorType.VALIDATION, "does not have the specified index");
+        assertFails(
+                () -> cluster.await(gateway.catalog.source(TABLE, "by-x")),
+                ErrorType.VALIDATION,
+                "does not have the specified index");
     }
 
     @Test
@@ -159,18 +185,22 @@ class CatalogTest {
     }
 
     private String timeToLiveStatus() {
-        return gateway.call("DescribeTimeToLive", NAMED).at("/TimeToLiveDescription/TimeToLiveStatus").asString();
+        return gateway.call("DescribeTimeToLive", NAMED)
+                .at("/TimeToLiveDescription/TimeToLiveStatus")
+                .asString();
     }
 
     @Test
     void keepsTagsAndProtectsAgainstDeletion() {
         gateway.call("CreateTable", PLAIN);
         List<CompletableFuture<JsonNode>> tagged = Stream.of("a", "b", "c")
-                .map(key -> cluster.gateway().send("TagResource", "{" + ARN + ", 'Tags': [{'Key': '" + key + "', 'Value': '1'}]}"))
+                .map(key -> cluster.gateway()
+                        .send("TagResource", "{" + ARN + ", 'Tags': [{'Key': '" + key + "', 'Value': '1'}]}"))
                 .toList();
         tagged.forEach(cluster::await);
         gateway.call("UntagResource", "{" + ARN + ", 'TagKeys': ['b']}");
-        assertThat(gateway.call("ListTagsOfResource", "{" + ARN + "}").findValuesAsString("Key")).containsExactly("a", "c");
+        assertThat(gateway.call("ListTagsOfResource", "{" + ARN + "}").findValuesAsString("Key"))
+                .containsExactly("a", "c");
 
         gateway.call("UpdateTable", "{'TableName': 'things', 'DeletionProtectionEnabled': true}");
         assertFails(() -> gateway.call("DeleteTable", NAMED), ErrorType.VALIDATION, "protected against deletion");
@@ -183,9 +213,14 @@ class CatalogTest {
     void givesTheFixedAnswers() {
         assertFails(() -> gateway.call("DescribeContinuousBackups", NAMED), ErrorType.TABLE_NOT_FOUND, "things");
         gateway.call("CreateTable", PLAIN);
-        assertThat(gateway.call("DescribeContinuousBackups", NAMED).findValuesAsString("PointInTimeRecoveryStatus")).containsExactly("DISABLED");
-        assertThat(gateway.call("DescribeEndpoints", "{}").findValuesAsString("Address")).containsExactly("gateway:8000");
-        assertThat(gateway.call("DescribeLimits", "{}").get("TableMaxReadCapacityUnits").asInt()).isEqualTo(40_000);
+        assertThat(gateway.call("DescribeContinuousBackups", NAMED).findValuesAsString("PointInTimeRecoveryStatus"))
+                .containsExactly("DISABLED");
+        assertThat(gateway.call("DescribeEndpoints", "{}").findValuesAsString("Address"))
+                .containsExactly("gateway:8000");
+        assertThat(gateway.call("DescribeLimits", "{}")
+                        .get("TableMaxReadCapacityUnits")
+                        .asInt())
+                .isEqualTo(40_000);
         assertFails(() -> gateway.call("DescribeLimits", "{'Other': 1}"), ErrorType.VALIDATION, "Other");
     }
 
@@ -219,13 +254,19 @@ class CatalogTest {
             cluster.run(Duration.ofSeconds(1));
         }
         assertThat(other.catalog.counts().failedSteps()).isOne();
-        assertThat(cluster.log).singleElement().asString().contains("cannot finish the change of the table things: the user is no admin");
+        assertThat(cluster.log)
+                .singleElement()
+                .asString()
+                .contains("cannot finish the change of the table things: the user is no admin");
     }
 
     @Test
     void refusesAClusterBelowLevel12() {
         cluster.administration.level = 11;
-        assertFails(() -> gateway.call("CreateTable", PLAIN), ErrorType.VALIDATION, "has level 11, and tables need level 12");
+        assertFails(
+                () -> gateway.call("CreateTable", PLAIN),
+                ErrorType.VALIDATION,
+                "has level 11, and tables need level 12");
         assertThat(cluster.administration.bucket("ns")).isNull();
     }
 
@@ -234,7 +275,10 @@ class CatalogTest {
         gateway.call("CreateTable", PLAIN);
         cluster.administration.refusal = "at most 1000 buckets";
 
-        assertFails(() -> gateway.call("CreateTable", creation("others")), ErrorType.LIMIT_EXCEEDED, "at most 1000 buckets");
+        assertFails(
+                () -> gateway.call("CreateTable", creation("others")),
+                ErrorType.LIMIT_EXCEEDED,
+                "at most 1000 buckets");
         assertFails(() -> gateway.call("UpdateTable", addIndex("x")), ErrorType.LIMIT_EXCEEDED, "at most 1000 buckets");
         assertThat(gateway.call("ListTables", "{}").get("TableNames")).hasSize(1);
         assertThat(cluster.table().indexes()).isEmpty();
@@ -247,7 +291,8 @@ class CatalogTest {
         cluster.store.put(Catalog.keyOf("ns", TABLE), null);
 
         assertFails(() -> gateway.call("CreateTable", PLAIN), ErrorType.RESOURCE_IN_USE, "kvctl bucket drop ns.things");
-        assertFails(() -> gateway.call("CreateTable", SORTED), ErrorType.RESOURCE_IN_USE, "kvctl bucket drop ns.things");
+        assertFails(
+                () -> gateway.call("CreateTable", SORTED), ErrorType.RESOURCE_IN_USE, "kvctl bucket drop ns.things");
         assertThat(cluster.items()).hasSize(1);
     }
 
@@ -265,14 +310,21 @@ class CatalogTest {
         gateway.call("UpdateTable", addIndex("y"));
 
         assertThat(cluster.table().hasUnfinishedChange()).isFalse();
-        assertThat(cluster.administration.index(BUCKET, "by-x").getPartition(0).getPath()).isEqualTo("/y/S");
+        assertThat(cluster.administration.index(BUCKET, "by-x").getPartition(0).getPath())
+                .isEqualTo("/y/S");
     }
 
     private static void assertFails(ThrowingCallable call, ErrorType type, String text) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(DynamoException.class, error -> assertThat(error.type()).isEqualTo(type)).hasMessageContaining(text);
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        DynamoException.class, error -> assertThat(error.type()).isEqualTo(type))
+                .hasMessageContaining(text);
     }
 
     private static void assertRefused(ThrowingCallable call, Refusal.Kind kind, String text) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(kind)).hasMessageContaining(text);
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(kind))
+                .hasMessageContaining(text);
     }
 }

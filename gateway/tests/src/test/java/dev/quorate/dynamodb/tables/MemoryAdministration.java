@@ -1,22 +1,22 @@
 package dev.quorate.dynamodb.tables;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import dev.quorate.gateway.steps.Loop;
-import java.time.Duration;
-import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.SplittableRandom;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import dev.quorate.gateway.MemoryStore;
 import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.steps.Loop;
 import dev.quorate.gateway.store.Key;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.Index;
 import dev.quorate.sdk.QuorateException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -86,7 +86,10 @@ public final class MemoryAdministration implements Administration, KeyLists {
     }
 
     public synchronized void finishBuilds() {
-        buckets.replaceAll((name, bucket) -> withIndexes(bucket, bucket.getIndexesList().stream().map(index -> index.toBuilder().setReady(true).build())));
+        buckets.replaceAll((name, bucket) -> withIndexes(
+                bucket,
+                bucket.getIndexesList().stream()
+                        .map(index -> index.toBuilder().setReady(true).build())));
     }
 
     @Override
@@ -100,11 +103,17 @@ public final class MemoryAdministration implements Administration, KeyLists {
     @Override
     public CompletableFuture<Bucket> createBucket(Bucket asked) {
         return call(true, () -> {
-            Bucket present = buckets.computeIfAbsent(asked.getName(), name ->
-                    withIndexes(asked.toBuilder().setId(++lastId).build(), asked.getIndexesList().stream().map(index -> added(index, true))));
+            Bucket present = buckets.computeIfAbsent(
+                    asked.getName(),
+                    name -> withIndexes(
+                            asked.toBuilder().setId(++lastId).build(),
+                            asked.getIndexesList().stream().map(index -> added(index, true))));
             if (present.getType() != asked.getType()
                     || !present.getSeparator().equals(asked.getSeparator())
-                    || !present.getIndexesList().stream().map(NativeBuckets::definitionOf).toList().containsAll(asked.getIndexesList())) {
+                    || !present.getIndexesList().stream()
+                            .map(NativeBuckets::definitionOf)
+                            .toList()
+                            .containsAll(asked.getIndexesList())) {
                 throw refused("bucket " + asked.getName() + " exists with other settings");
             }
             return present;
@@ -113,34 +122,49 @@ public final class MemoryAdministration implements Administration, KeyLists {
 
     @Override
     public CompletableFuture<?> dropBucket(Bucket bucket) {
-        return call(true, () -> buckets.values().removeIf(present -> present.getId() == bucket.getId())
-                && store.keys().removeIf(key -> key.bucket().equals(bucket.getName())));
+        return call(
+                true,
+                () -> buckets.values().removeIf(present -> present.getId() == bucket.getId())
+                        && store.keys().removeIf(key -> key.bucket().equals(bucket.getName())));
     }
 
     @Override
     public CompletableFuture<?> createIndex(String bucket, Index asked) {
         return call(true, () -> {
             Index present = index(bucket, asked.getName());
-            if (!buckets.containsKey(bucket) || (present != null && !NativeBuckets.definitionOf(present).equals(asked))) {
+            if (!buckets.containsKey(bucket)
+                    || (present != null && !NativeBuckets.definitionOf(present).equals(asked))) {
                 throw refused("there is no bucket " + bucket + ", or its index has other fields");
             }
             return present != null
                     ? buckets.get(bucket)
-                    : buckets.computeIfPresent(bucket, (name, old) ->
-                            withIndexes(old, Stream.concat(old.getIndexesList().stream(), Stream.of(added(asked, !holdsBuilds)))));
+                    : buckets.computeIfPresent(
+                            bucket,
+                            (name, old) -> withIndexes(
+                                    old,
+                                    Stream.concat(
+                                            old.getIndexesList().stream(), Stream.of(added(asked, !holdsBuilds)))));
         });
     }
 
     @Override
     public CompletableFuture<?> dropIndex(String bucket, Index index) {
-        return call(true, () -> buckets.computeIfPresent(bucket, (name, old) ->
-                withIndexes(old, old.getIndexesList().stream().filter(present -> present.getId() != index.getId()))));
+        return call(
+                true,
+                () -> buckets.computeIfPresent(
+                        bucket,
+                        (name, old) -> withIndexes(
+                                old,
+                                old.getIndexesList().stream().filter(present -> present.getId() != index.getId()))));
     }
 
     @Override
-    public CompletableFuture<List<Entry>> query(String bucket, String prefix, String after, int limit, Duration timeout) {
+    public CompletableFuture<List<Entry>> query(
+            String bucket, String prefix, String after, int limit, Duration timeout) {
         return entries(bucket, after.getBytes(UTF_8))
-                .thenApply(all -> all.filter(entry -> new String(entry.key().name(), UTF_8).startsWith(prefix)).limit(limit).toList());
+                .thenApply(all -> all.filter(entry -> new String(entry.key().name(), UTF_8).startsWith(prefix))
+                        .limit(limit)
+                        .toList());
     }
 
     /** A position is the last key of a page. */
@@ -148,7 +172,11 @@ public final class MemoryAdministration implements Administration, KeyLists {
     public CompletableFuture<Page> scan(String bucket, String position, int limit, Duration timeout) {
         return entries(bucket, HexFormat.of().parseHex(position)).thenApply(all -> {
             List<Entry> page = all.limit(limit).toList();
-            return new Page(page, page.size() < limit ? null : HexFormat.of().formatHex(page.get(limit - 1).key().name()));
+            return new Page(
+                    page,
+                    page.size() < limit
+                            ? null
+                            : HexFormat.of().formatHex(page.get(limit - 1).key().name()));
         });
     }
 
@@ -178,7 +206,9 @@ public final class MemoryAdministration implements Administration, KeyLists {
         if (!admin) {
             return failedFuture(new Refusal(Refusal.Kind.DENIED, "the administration", "the user is no admin"));
         }
-        return changes && refusal != null ? failedFuture(refused(refusal)) : completedFuture(true).thenApply(allowed -> effect.get());
+        return changes && refusal != null
+                ? failedFuture(refused(refusal))
+                : completedFuture(true).thenApply(allowed -> effect.get());
     }
 
     private static Refusal refused(String cause) {

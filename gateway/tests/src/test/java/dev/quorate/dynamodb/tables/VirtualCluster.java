@@ -2,6 +2,7 @@ package dev.quorate.dynamodb.tables;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.dynamodb.calls.TableCalls;
 import dev.quorate.dynamodb.items.Item;
 import dev.quorate.dynamodb.requests.Json;
@@ -12,6 +13,9 @@ import dev.quorate.gateway.store.Store;
 import dev.quorate.gateway.store.Value;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.Index;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,10 +31,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 
 /**
  * The catalogs of several gateways on virtual time, with clients that use one table. After each call that reaches the cluster, it checks what must always hold.
@@ -49,7 +49,8 @@ final class VirtualCluster {
     static final String SORTED = PLAIN.replace("'HASH'}", "'HASH'}, {'AttributeName': 'at', 'KeyType': 'RANGE'}")
             .replace("'S'}", "'S'}, {'AttributeName': 'at', 'AttributeType': 'S'}");
 
-    static final String DROP_INDEX = "{'TableName': 'things', 'GlobalSecondaryIndexUpdates': [{'Delete': {'IndexName': 'by-x'}}]}";
+    static final String DROP_INDEX =
+            "{'TableName': 'things', 'GlobalSecondaryIndexUpdates': [{'Delete': {'IndexName': 'by-x'}}]}";
 
     private static final JsonMapper MAPPER = new JsonMapper();
     private static final Duration TICK = Duration.ofMillis(1);
@@ -113,7 +114,8 @@ final class VirtualCluster {
     }
 
     static String creation(String table) {
-        return "{'TableName': '" + table + "', 'BillingMode': 'PAY_PER_REQUEST', 'KeySchema': [{'AttributeName': 'id', 'KeyType': 'HASH'}],"
+        return "{'TableName': '" + table
+                + "', 'BillingMode': 'PAY_PER_REQUEST', 'KeySchema': [{'AttributeName': 'id', 'KeyType': 'HASH'}],"
                 + " 'AttributeDefinitions': [{'AttributeName': 'id', 'AttributeType': 'S'}]}";
     }
 
@@ -124,7 +126,8 @@ final class VirtualCluster {
     }
 
     static String timeToLive(boolean enabled) {
-        return "{'TableName': 'things', 'TimeToLiveSpecification': {'AttributeName': 'ends', 'Enabled': " + enabled + "}}";
+        return "{'TableName': 'things', 'TimeToLiveSpecification': {'AttributeName': 'ends', 'Enabled': " + enabled
+                + "}}";
     }
 
     void after(long millis, Runnable task) {
@@ -167,15 +170,21 @@ final class VirtualCluster {
     }
 
     List<Key> items() {
-        return store.keys().stream().filter(key -> key.bucket().equals(BUCKET) && store.get(key) != null).sorted().toList();
+        return store.keys().stream()
+                .filter(key -> key.bucket().equals(BUCKET) && store.get(key) != null)
+                .sorted()
+                .toList();
     }
 
     /** Writes an item as a call with that definition would, with a TTL attribute that lies so far ahead. */
     void put(TableDefinition table, String id, Duration life) {
-        String json = "{'id': {'S': '%s'}, 'at': {'S': 'x'}, 'ends': {'N': '%d'}}".formatted(id, loop.wallMillis() / 1000 + life.toSeconds());
+        String json = "{'id': {'S': '%s'}, 'at': {'S': 'x'}, 'ends': {'N': '%d'}}"
+                .formatted(id, loop.wallMillis() / 1000 + life.toSeconds());
         Item item = Item.fromStored(bytes(json));
         if (administration.bucket(BUCKET) != null) {
-            store.put(new Key(BUCKET, table.storedKey(item).toByteArray()), new Value(item.toStored(), expiryMillis(table, item)));
+            store.put(
+                    new Key(BUCKET, table.storedKey(item).toByteArray()),
+                    new Value(item.toStored(), expiryMillis(table, item)));
             check();
         }
     }
@@ -196,17 +205,25 @@ final class VirtualCluster {
         }
         Bucket bucket = administration.bucket(BUCKET);
         require(bucket != null && bucket.getId() == table.bucketId(), "an active table has lost its bucket");
-        require(bucket == null || bucket.getSeparator().isEmpty() == table.keys().sort().isEmpty(), "a table has the wrong separator");
+        require(
+                bucket == null
+                        || bucket.getSeparator().isEmpty()
+                                == table.keys().sort().isEmpty(),
+                "a table has the wrong separator");
         for (IndexDefinition index : table.indexes()) {
             Index present = administration.index(BUCKET, index.name());
             require(
                     index.status() != IndexDefinition.Status.ACTIVE
-                            || (present != null && present.getReady() && NativeBuckets.definitionOf(present).equals(NativeIndexes.of(index))),
+                            || (present != null
+                                    && present.getReady()
+                                    && NativeBuckets.definitionOf(present).equals(NativeIndexes.of(index))),
                     "an active index is not ready");
         }
         for (Key key : table.timeToLive().changes() ? List.<Key>of() : items()) {
             Item item = Item.fromStored(store.get(key).bytes());
-            require(Arrays.equals(key.name(), table.storedKey(item).toByteArray()), "an item has a key of another form");
+            require(
+                    Arrays.equals(key.name(), table.storedKey(item).toByteArray()),
+                    "an item has a key of another form");
             require(store.get(key).expiryMillis() == expiryMillis(table, item), "an item has the wrong expiry");
         }
     }
@@ -231,12 +248,16 @@ final class VirtualCluster {
 
         private Gateway() {
             Catalog.Ports ports = new Catalog.Ports(
-                    remote(Store.class, store), remote(KeyLists.class, administration), remote(Administration.class, administration));
+                    remote(Store.class, store),
+                    remote(KeyLists.class, administration),
+                    remote(Administration.class, administration));
             catalog = new Catalog("ns", ports, loop, random.split(), DEADLINE, log::add);
         }
 
         CompletableFuture<JsonNode> send(String operation, String request) {
-            return new TableCalls(catalog).call(operation, bytes(request), "gateway:8000").thenApply(answer -> MAPPER.readTree(Json.bytes(answer)));
+            return new TableCalls(catalog)
+                    .call(operation, bytes(request), "gateway:8000")
+                    .thenApply(answer -> MAPPER.readTree(Json.bytes(answer)));
         }
 
         JsonNode call(String operation, String request) {
@@ -265,14 +286,16 @@ final class VirtualCluster {
         }
 
         private <T> T remote(Class<T> port, T target) {
-            return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
-                if (method.getReturnType() != CompletableFuture.class) {
-                    return invoke(target, method, arguments);
-                }
-                Call call = new Call(() -> ((CompletableFuture<?>) invoke(target, method, arguments)).thenApply(this::remoteIfPort));
-                network.carry(call, method.getName());
-                return call.answer;
-            }));
+            return port.cast(Proxy.newProxyInstance(
+                    port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
+                        if (method.getReturnType() != CompletableFuture.class) {
+                            return invoke(target, method, arguments);
+                        }
+                        Call call = new Call(() -> ((CompletableFuture<?>) invoke(target, method, arguments))
+                                .thenApply(this::remoteIfPort));
+                        network.carry(call, method.getName());
+                        return call.answer;
+                    }));
         }
 
         private Object remoteIfPort(Object result) {
