@@ -3,8 +3,10 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.TransactWriteRequest.Action;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * The condition of one action of a transaction, the bounds of an increment, and the life of the value that it writes. {@code ifValue}, the bounds and {@code
@@ -78,6 +80,20 @@ public final class ActionOptions {
         Options.checkLifetime("ttl", requireNonNull(ttl, "ttl"));
         return new ActionOptions(
                 fields.toBuilder().setExpireAfter(Options.toWire(ttl)).build(), true);
+    }
+
+    /**
+     * For a put, or an increment that creates its key: the value is not shown from this time on, which is at most 3650 days ahead. With {@link Instant#MAX} it
+     * never expires. This replaces {@link #withTtl}, and the bucket's default.
+     */
+    public ActionOptions withExpireTime(Instant expireTime) {
+        Action.Builder action = fields.toBuilder();
+        if (requireNonNull(expireTime, "expireTime").equals(Instant.MAX)) {
+            action.setKeptExpiry(KeptExpiry.getDefaultInstance());
+        } else {
+            action.setExpireTime(Options.toWire(expireTime));
+        }
+        return new ActionOptions(action.build(), true);
     }
 
     /** For a put: whether a present key keeps its expiry, or its lack of one. {@link #withTtl} then applies only to an absent key. */

@@ -59,8 +59,11 @@ final class KeyUse {
                 "put the final number");
         // The first increment would have created the key, so its TTL counts.
         Action.Builder sum = later.toBuilder();
-        if (change.hasExpireAfter()) {
-            sum.setExpireAfter(change.getExpireAfter());
+        switch (change.getExpiryCase()) {
+            case EXPIRE_AFTER -> sum.setExpireAfter(change.getExpireAfter());
+            case EXPIRE_TIME -> sum.setExpireTime(change.getExpireTime());
+            case KEPT_EXPIRY -> sum.setKeptExpiry(change.getKeptExpiry());
+            case EXPIRY_NOT_SET -> {}
         }
         if (change.hasAtLeast() && (!later.hasAtLeast() || change.getAtLeast() > later.getAtLeast())) {
             sum.setAtLeast(change.getAtLeast());

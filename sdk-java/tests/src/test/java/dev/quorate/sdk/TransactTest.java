@@ -16,6 +16,7 @@ import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -242,6 +243,23 @@ class TransactTest {
         assertThat(lastActions())
                 .containsExactly(
                         "key: a if_version: 7 put: old expire_after { seconds: 5 }", "key: b if_version: 7 put: old");
+    }
+
+    @Test
+    void aChangeCanStateTheTimeOfItsExpiryOrThatItHasNone() {
+        ActionOptions expiring = ActionOptions.DEFAULT.withExpireTime(Instant.ofEpochSecond(99));
+        transact(tx -> {
+            tx.put(bucket, "a", tx.get(bucket, "a").orElseThrow(), expiring);
+            tx.put(bucket, "b", "v", expiring.withExpireTime(Instant.MAX));
+            tx.increment(bucket, "n", 1, expiring);
+            tx.increment(bucket, "n", 1);
+        });
+
+        assertThat(lastActions())
+                .containsExactly(
+                        "key: a if_version: 7 put: old expire_time { seconds: 99 }",
+                        "key: b put: v kept_expiry { }",
+                        "key: n increment: 2 expire_time { seconds: 99 }");
     }
 
     @Test
