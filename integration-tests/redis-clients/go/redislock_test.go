@@ -27,3 +27,17 @@ func TestALockHasOneHolderWhoCanObtainItAgain(t *testing.T) {
 	_, err = locks.Obtain(ctx, name, time.Hour, nil)
 	must(t, err)
 }
+
+func TestALockOnSeveralKeysTakesAllOrNone(t *testing.T) {
+	ctx, locks := t.Context(), redislock.New(connect(t))
+	first, second, third := rand.Text(), rand.Text(), rand.Text()
+	held, err := locks.ObtainMulti(ctx, []string{first, second}, time.Hour, nil)
+	must(t, err)
+	if _, err := locks.ObtainMulti(ctx, []string{third, second}, time.Hour, nil); !errors.Is(err, redislock.ErrNotObtained) {
+		t.Fatal("the second caller did not find one of its keys taken:", err)
+	}
+
+	must(t, held.Release(ctx))
+	_, err = locks.ObtainMulti(ctx, []string{third, second}, time.Hour, nil)
+	must(t, err)
+}

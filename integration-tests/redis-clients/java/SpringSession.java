@@ -19,7 +19,7 @@ import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A login and a logout with Spring Security, whose sessions Spring Session keeps in Redis. */
+/** A login and a logout with Spring Security, whose sessions Spring Session keeps in Redis. The login renames the session's key. */
 @EnableAutoConfiguration
 @RestController
 public class SpringSession {
@@ -28,8 +28,6 @@ public class SpringSession {
         return http.authorizeHttpRequests(requests -> requests.anyRequest().authenticated())
                 .formLogin(Customizer.withDefaults())
                 .csrf(csrf -> csrf.disable())
-                // By default, the login would rename the session's key.
-                .sessionManagement(sessions -> sessions.sessionFixation(fixation -> fixation.migrateSession()))
                 .build();
     }
 

@@ -1,4 +1,4 @@
-"""Flask-Limiter with its default strategy, the fixed window, and with the moving window, which keeps a list."""
+"""Flask-Limiter with each strategy of limits. The moving window keeps a list, and the sliding window runs a script on two keys."""
 
 import os
 import uuid
@@ -8,7 +8,7 @@ from flask import Flask
 from flask_limiter import Limiter
 
 
-@pytest.mark.parametrize("strategy", ["fixed-window", "moving-window"])
+@pytest.mark.parametrize("strategy", ["fixed-window", "moving-window", "sliding-window-counter"])
 def test_the_fourth_request_is_refused(strategy: str) -> None:
     app = Flask(__name__)
     visitor = uuid.uuid4().hex

@@ -1,4 +1,4 @@
-"""redis-py's own tests of its lock, in both protocols.
+"""redis-py's own tests of its lock, and a watched transaction, in both protocols.
 
 This module takes the place of that project's conftest, which asks the server for its configuration and ends each test with FLUSHDB.
 """
@@ -9,9 +9,11 @@ import os
 import re
 import sys
 import types
+from typing import cast
 
 import pytest
 from redis import Redis
+from redis.client import Pipeline
 from redis.exceptions import LockNotOwnedError
 
 HOUR = 3600
@@ -61,3 +63,20 @@ def test_a_lock_that_expires_is_extended_and_renewed_only_by_its_holder(r: Redis
     for call in lambda: lock.extend(HOUR), lock.reacquire, lock.release:
         with pytest.raises(LockNotOwnedError):
             call()
+
+
+def test_a_transaction_runs_again_after_a_watched_key_has_changed(r: Redis) -> None:
+    r.mset({"from": 10, "to": 0})
+    seen: list[int] = []
+
+    def move_all(pipeline: Pipeline) -> None:
+        seen.append(int(cast(bytes, pipeline.get("from"))))
+        if len(seen) == 1:
+            r.incrby("from", 5)
+        pipeline.multi()
+        pipeline.set("from", 0)
+        pipeline.incrby("to", seen[-1])
+
+    r.transaction(move_all, "from")
+    assert seen == [10, 15]
+    assert r.mget("from", "to") == [b"0", b"15"]

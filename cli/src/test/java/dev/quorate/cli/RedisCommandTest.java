@@ -3,6 +3,7 @@ package dev.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.certificates.Authority;
+import dev.quorate.cli.terminal.NewToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,11 @@ final class RedisCommandTest {
         "--listen 0.0.0.0:0 --listen-certificate gateway.pem, 2, without a password",
         "--listen 0.0.0.0:0 --password-file password --listen-certificate gateway.pem, 1, needs level 11",
         "--listen 0.0.0.0:0 --insecure, 1, needs level 11",
+        "--token-file token, 2, every account of this machine could use",
+        "--ca ca.crt --certificate gateway.pem, 2, add --password-file; or --insecure",
+        "--token-file token --listen-certificate gateway.pem, 2, without a password",
+        "--token-file token --password-file password, 1, needs level 11",
+        "--token-file token --insecure, 1, needs level 11",
         "--listen 6379, 2, --listen must be HOST:PORT",
         "--metrics 127.0.0.1:65536, 2, --metrics must be HOST:PORT",
         "--password-file missing, 2, it does not exist",
@@ -42,6 +48,8 @@ final class RedisCommandTest {
                 folder.resolve("gateway.pem"),
                 authority.issueNode(List.of("localhost"), Instant.now()).pem());
         Files.writeString(folder.resolve("password"), "secret\n");
+        Files.writeString(folder.resolve("ca.crt"), authority.publicPem());
+        Files.writeString(folder.resolve("token"), NewToken.draw().text());
         try (FakeBuckets node = new FakeBuckets()) {
             node.level = 10;
             Map<String, String> environment = Map.of("KVCTL_ENDPOINTS", node.endpoint());

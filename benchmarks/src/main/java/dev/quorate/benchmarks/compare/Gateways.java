@@ -29,7 +29,7 @@ final class Gateways implements AutoCloseable {
                 List.of("--output=table", "--timeout=30s", "--endpoints=" + String.join(",", cluster.addresses())));
         command.addAll(
                 Files.exists(folder.token())
-                        ? List.of("--ca=" + folder.publicAuthority(), "--token-file=" + folder.token())
+                        ? List.of("--ca=" + folder.publicAuthority(), "--token-file=" + folder.token(), "--insecure")
                         : List.of("--ca=none"));
         Runtime.getRuntime().addShutdownHook(onInterrupt);
     }

@@ -9,14 +9,19 @@ import dev.quorate.cli.local.CompanionFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.TokenFile;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.files.FileMode;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +35,7 @@ final class LocalGateway {
     private static final List<String> DATABASES = List.of("redis", "redis-1");
 
     private static final int USUAL_PORT = 6379;
+    private static final int PASSWORD_BYTES = 24;
     private static final String LISTEN = "--listen=127.0.0.1:";
     private static final long SHORTEST_DEADLINE_MILLIS = 100;
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
@@ -71,7 +77,7 @@ final class LocalGateway {
                 && former.running().isPresent()
                 && former.root().equals(root)
                 && former.options().equals(options(port(former), cluster))) {
-            return url(port(former));
+            return urlForClients(folder, port(former));
         }
         stop(folder);
         int wanted = former == null ? USUAL_PORT : port(former);
@@ -79,6 +85,7 @@ final class LocalGateway {
         if (port != wanted) {
             progress.accept("warning: another program has port " + wanted + ", so the gateway takes " + port);
         }
+        createPassword();
         List<String> options = options(port, cluster);
         long logBegin = Files.exists(folder.gatewayLog()) ? Files.size(folder.gatewayLog()) : 0;
         ProcessIdentity process = DetachedProcess.launchRecorded(
@@ -89,13 +96,31 @@ final class LocalGateway {
                 folder.gatewayLog(),
                 started -> new CompanionFile(options, root, started).write(folder, folder.gateway()));
         awaitServing(process, url(port), logBegin, patience, former == null);
-        return url(port);
+        return urlForClients(folder, port);
     }
 
-    private static List<String> options(int port, ClusterFile cluster) {
+    /** Without one, every account of the machine could use the token, which only this one may read. */
+    private void createPassword() throws IOException {
+        if (isSecure() && !Files.exists(folder.gatewayPassword())) {
+            byte[] password = new byte[PASSWORD_BYTES];
+            new SecureRandom().nextBytes(password);
+            DurableFiles.replace(
+                    folder.gatewayPassword(), HexFormat.of().formatHex(password) + "\n", FileMode.OWNER_ONLY);
+        }
+    }
+
+    private boolean isSecure() {
+        return Credentials.caOf(folder) != null;
+    }
+
+    private List<String> options(int port, ClusterFile cluster) {
         String endpoints =
                 cluster.nodes().stream().map(ClusterFile.Node::clientAddress).collect(Collectors.joining(","));
-        return List.of(LISTEN + port, "--endpoints=" + endpoints);
+        List<String> options = new ArrayList<>(List.of(LISTEN + port, "--endpoints=" + endpoints));
+        if (isSecure()) {
+            options.add("--password-file=" + folder.gatewayPassword());
+        }
+        return options;
     }
 
     private List<String> command(List<String> options, Duration timeout) {
@@ -107,9 +132,9 @@ final class LocalGateway {
         DATABASES.forEach(name -> command.add("--bucket=" + name));
         command.addAll(options);
         command.addAll(
-                Credentials.caOf(folder) == null
-                        ? List.of("--ca=none")
-                        : List.of("--ca=" + folder.publicAuthority(), "--token-file=" + folder.token()));
+                isSecure()
+                        ? List.of("--ca=" + folder.publicAuthority(), "--token-file=" + folder.token())
+                        : List.of("--ca=none"));
         return command;
     }
 
@@ -171,14 +196,14 @@ final class LocalGateway {
     static Optional<String> describe(ClusterFolder folder) {
         return CompanionFile.ofGateway(folder)
                 .map(gateway -> gateway.running()
-                        .map(process -> "the gateway serves " + url(port(gateway)) + " as process " + process.pid()
-                                + "; its log: " + folder.gatewayLog())
+                        .map(process -> "the gateway serves " + urlForClients(folder, port(gateway)) + " as process "
+                                + process.pid() + "; its log: " + folder.gatewayLog())
                         .orElse("the gateway for Redis clients does not run; start it with: kvctl dev up"));
     }
 
     static void addTo(JsonObject status, ClusterFolder folder) {
         CompanionFile.ofGateway(folder).ifPresent(gateway -> {
-            status.addProperty("redisUrl", url(port(gateway)));
+            status.addProperty("redisUrl", urlForClients(folder, port(gateway)));
             gateway.running().ifPresent(process -> status.addProperty("redisPid", process.pid()));
         });
     }
@@ -189,6 +214,18 @@ final class LocalGateway {
                 .map(option -> Integer.valueOf(option.substring(LISTEN.length())))
                 .findFirst()
                 .orElse(USUAL_PORT);
+    }
+
+    /** With the password, if there is one and this account may read it. */
+    private static String urlForClients(ClusterFolder folder, int port) {
+        return Files.isReadable(folder.gatewayPassword())
+                ? url(port)
+                        .replace(
+                                "//",
+                                "//default:"
+                                        + TokenFile.read(folder.gatewayPassword())
+                                                .strip() + "@")
+                : url(port);
     }
 
     private static String url(int port) {

@@ -262,6 +262,11 @@ public final class ClusterFolder {
         return root.resolve("redis.json");
     }
 
+    /** For the clients of that gateway, in a cluster that needs tokens. */
+    public Path gatewayPassword() {
+        return root.resolve("redis.password");
+    }
+
     public Path gatewayLog() {
         return root.resolve("redis.log");
     }
@@ -527,6 +532,7 @@ public final class ClusterFolder {
                 autoscalerLog(),
                 gateway(),
                 gatewayLog(),
+                gatewayPassword(),
                 linkedFile(),
                 token(),
                 publicAuthority(),

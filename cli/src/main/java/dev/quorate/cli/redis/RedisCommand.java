@@ -1,5 +1,6 @@
 package dev.quorate.cli.redis;
 
+import dev.quorate.cli.gateway.GatewayOptions;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import picocli.CommandLine.Command;
@@ -19,16 +20,20 @@ import picocli.CommandLine.Mixin;
             "",
             "Examples:",
             "  kvctl bucket create web --type linearizable",
-            "  kvctl redis --bucket web --independent-keys",
+            "  kvctl redis --bucket web",
+            "  kvctl redis --bucket web --ca ca.crt --token-file token --password-file passwords",
             "  kvctl redis --bucket web --listen 0.0.0.0:6379 --password-file passwords --listen-certificate gateway.pem"
         })
 public final class RedisCommand extends KvctlCommand {
+    @Mixin
+    private RedisOptions redis;
+
     @Mixin
     private GatewayOptions gateway;
 
     @Override
     protected ExitCode run() throws InterruptedException {
-        GatewayProcess.run(gateway, options());
+        RedisProcess.run(redis, gateway, options());
         return ExitCode.OK;
     }
 }

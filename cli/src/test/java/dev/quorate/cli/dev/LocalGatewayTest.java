@@ -3,6 +3,7 @@ package dev.quorate.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.gson.JsonObject;
 import dev.quorate.cli.StartsProcesses;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -42,6 +43,24 @@ class LocalGatewayTest {
 
         assertThat(failToStart(folder).nextStep()).contains("delete " + folder.gateway());
         assertThat(folder.gateway()).exists();
+    }
+
+    @Test
+    void theGatewayOfASecureClusterGetsAPasswordThatOnlyItsOwnerCanRead() throws IOException {
+        ClusterFolder folder = new ClusterFolder(temporary);
+        Files.createFile(folder.authority());
+        new CompanionFile(List.of(), temporary.toString(), null).write(folder, folder.gateway());
+        failToStart(folder);
+        JsonObject status = new JsonObject();
+        LocalGateway.addTo(status, folder);
+
+        assertThat(CompanionFile.ofGateway(folder).orElseThrow().options())
+                .contains("--password-file=" + folder.gatewayPassword());
+        assertThat(Files.getPosixFilePermissions(folder.gatewayPassword()))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(status.get("redisUrl").getAsString())
+                .startsWith("redis://default:"
+                        + Files.readString(folder.gatewayPassword()).strip() + "@127.0.0.1:");
     }
 
     private CommandFailure failToStart(ClusterFolder folder) throws IOException {

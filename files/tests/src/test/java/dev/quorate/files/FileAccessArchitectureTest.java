@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The programs write with {@link DurableFiles} and read with a {@link FileLimit}. A class that joins one of these lists needs the reason of its line. */
 class FileAccessArchitectureTest {
     private static final List<String> MODULES =
-            List.of("cli", "node/server", "redis", "certificates", "proto", "benchmarks");
+            List.of("cli", "node/server", "gateway", "redis", "certificates", "proto", "benchmarks");
 
     private static final Pattern WRITE = Pattern.compile(
             "\\bFiles\\s*(\\.|::)(write|writeString|move|copy|newOutputStream|newBufferedWriter|create[A-Z]\\w*)\\b"

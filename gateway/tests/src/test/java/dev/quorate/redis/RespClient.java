@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ public final class RespClient implements AutoCloseable {
                 case '*' -> elements.toString();
                 case '%', '~' -> type + elements.toString();
                 case 'n' -> "nil";
+                case 'N' -> "nil array";
                 default -> type + text;
             };
         }
@@ -54,6 +56,18 @@ public final class RespClient implements AutoCloseable {
     static Parsed parse(String encoded) {
         return new RespClient(new ByteArrayInputStream(encoded.getBytes(ISO_8859_1)), OutputStream.nullOutputStream())
                 .read();
+    }
+
+    public static List<String> parseAll(byte[] encoded) {
+        List<String> replies = new ArrayList<>();
+        try (RespClient parser = new RespClient(new ByteArrayInputStream(encoded), OutputStream.nullOutputStream())) {
+            while (parser.in.available() > 0) {
+                replies.add(parser.reply());
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return replies;
     }
 
     public String call(String line) {
@@ -92,8 +106,8 @@ public final class RespClient implements AutoCloseable {
             String line = line();
             char type = line.charAt(0);
             String text = line.substring(1);
-            if (line.equals("$-1")) {
-                return new Parsed('n', "", List.of());
+            if (line.equals("$-1") || line.equals("*-1")) {
+                return new Parsed(type == '$' ? 'n' : 'N', "", List.of());
             }
             if (type == '$' || type == '=') {
                 text = new String(in.readNBytes(Integer.parseInt(text)), ISO_8859_1);

@@ -10,21 +10,14 @@ import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.cluster.SharedCluster;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs.Ended;
-import dev.quorate.redis.scripts.Interpreter;
-import dev.quorate.redis.server.Capacity;
-import dev.quorate.redis.server.Gateway;
-import dev.quorate.redis.server.GatewaySettings;
-import dev.quorate.redis.steps.SdkStore;
+import dev.quorate.integration.redis.InProcessGateway;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.testing.FreePorts;
 import dev.quorate.testing.Patience;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +36,6 @@ import redis.clients.jedis.Transaction;
 /** A team's move: what {@code kvctl import} takes from a real Redis, a gateway at real nodes gives back, with its type and its expiry. */
 @ExtendWith({NodeLogs.class, SharedCluster.Extension.class})
 final class RedisImportIT {
-    private static final Duration DEADLINE = Duration.ofSeconds(30);
-    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final List<String> EXPIRING = List.of("session", "limit", "calls", "times");
 
     @TempDir
@@ -74,7 +65,7 @@ final class RedisImportIT {
             assertThat(imported.out()).as("%s", imported).isEqualTo("9 rows imported\n");
 
             try (QuorateClient client = cluster.client();
-                    Gateway gateway = gatewayAt(client, web);
+                    InProcessGateway gateway = new InProcessGateway(client, web, true);
                     Jedis moved = connect(gateway.port())) {
                 assertThat(contents(moved)).hasSize(9).isEqualTo(contents(former));
                 for (String key : EXPIRING) {
@@ -138,14 +129,6 @@ final class RedisImportIT {
                     .stream().map(part -> Long.valueOf(text((byte[]) part))).toList();
             return 1000 * secondsAndMicros.get(0) + secondsAndMicros.get(1) / 1000 + leftMillis.get();
         }
-    }
-
-    private static Gateway gatewayAt(QuorateClient client, String bucket) throws IOException {
-        SdkStore store = new SdkStore(client, List.of(bucket), DEADLINE);
-        store.connect();
-        GatewaySettings settings = new GatewaySettings(
-                new InetSocketAddress(LOOPBACK, 0), null, true, DEADLINE, null, null, Capacity.ofHeap(512 << 20));
-        return new Gateway(settings, store, Interpreter::open, System.out::println);
     }
 
     private int startRedis() throws IOException {

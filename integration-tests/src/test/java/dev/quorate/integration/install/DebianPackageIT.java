@@ -58,15 +58,16 @@ final class DebianPackageIT {
             kvctl dev down --wipe >&2
             kvctl dev up --secure --nodes 1 --bucket web:linearizable --wait 3m --timeout 30s >&2
             install -g quorate-redis -m 640 .quorate/dev/ca.crt .quorate/dev/token /etc/quorate/redis/
+            echo secret | install -g quorate-redis -m 640 /dev/stdin /etc/quorate/redis/passwords
             unit=/usr/lib/systemd/system/quorate-redis.service
             user=$(sed -n 's/^User=//p' $unit)
             as_user="setpriv --reuid $user --regid $user --clear-groups"
             $as_user test -r /etc/quorate/kvnode.yaml || echo "$user cannot read the node's file"
             mkfifo url
-            (cd / && export HOME=/nonexistent OPTIONS='--bucket web --timeout 30s --deadline 30s' &&
+            (cd / && export HOME=/nonexistent OPTIONS='--bucket web --password-file /etc/quorate/redis/passwords --timeout 30s --deadline 30s' &&
                 exec $as_user sh -c "exec $(sed -n 's/^ExecStart=//p' $unit)") >url &
             head -n 1 url
-            bash -c 'exec 3<>/dev/tcp/127.0.0.1/6379; printf "%s\\r\\n" "$@" >&3; head -n 1 <&3' - \\
+            bash -c 'exec 3<>/dev/tcp/127.0.0.1/6379; printf "%s\\r\\n" "$@" >&3; head -n 2 <&3' - 'AUTH secret' \\
                 '*4' '$4' EVAL '$34' 'return redis.call("INCR", KEYS[1])' '$1' 1 '$4' hits
             kill $!
             wait $!
@@ -118,6 +119,7 @@ final class DebianPackageIT {
                         "data quorate 700",
                         "quorate-redis cannot read the node's file",
                         "redis://127.0.0.1:6379/0",
+                        "+OK",
                         ":1");
     }
 

@@ -61,6 +61,7 @@ final class ProxiedGateway implements AutoCloseable {
                 "redis",
                 "--listen=" + address(),
                 "--metrics=127.0.0.1:" + metricsPort,
+                "--insecure",
                 "--timeout=30s",
                 "--endpoints=" + cluster.seeds().replace("127.0.0.1", "localhost"),
                 "--ca=" + cluster.operator().publicAuthority(),
@@ -75,6 +76,10 @@ final class ProxiedGateway implements AutoCloseable {
                         new InetSocketAddress(host, node.clientPort()),
                         new InetSocketAddress("127.0.0.1", node.clientPort())))
                 .toList());
+    }
+
+    int port() {
+        return port;
     }
 
     String address() {

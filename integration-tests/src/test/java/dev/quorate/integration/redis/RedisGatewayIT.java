@@ -135,7 +135,7 @@ final class RedisGatewayIT {
                         cluster.nodes().stream().allMatch(node -> node.users().contains("shop")));
         Files.writeString(folder.resolve("passwords"), "former\n");
 
-        plain = start("plain", "--bucket web --bucket prices --independent-keys --token-file token");
+        plain = start("plain", "--bucket web --bucket prices --independent-keys --token-file token --insecure");
         secure = start(
                 "secure",
                 "--bucket web --certificate shop.pem --password-file passwords --listen-certificate gateway.pem");
@@ -155,10 +155,14 @@ final class RedisGatewayIT {
         assertThat(cluster.kvctl("redis", "--bucket", "web").err()).contains("contains the CA's key");
         String user = " --listen 127.0.0.1:0 --token-file " + folder.resolve("token") + " --ca "
                 + cluster.operator().publicAuthority();
-        Ended siblings = cluster.kvctl(("redis --bucket default" + user).split(" "));
+        Ended open = cluster.kvctl(("redis --bucket web" + user).split(" "));
+        assertThat(open.exitCode()).as("%s", open).isEqualTo(2);
+        assertThat(open.err()).contains("every account of this machine", "--password-file");
+        Ended siblings = cluster.kvctl(("redis --insecure --bucket default" + user).split(" "));
         assertThat(siblings.exitCode()).as("%s", siblings).isEqualTo(2);
         assertThat(siblings.err()).contains("has the type siblings");
-        assertThat(cluster.kvctl(("redis --bucket wbe" + user).split(" ")).exitCode())
+        assertThat(cluster.kvctl(("redis --insecure --bucket wbe" + user).split(" "))
+                        .exitCode())
                 .isEqualTo(4);
     }
 

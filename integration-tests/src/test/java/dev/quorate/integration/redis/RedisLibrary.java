@@ -26,7 +26,7 @@ enum RedisLibrary {
     FLASK_LIMITER("Flask-Limiter", "python/flask_limiter", Keys.SINGLE),
     PYRATE_LIMITER("PyrateLimiter", "python/pyrate_limiter", Keys.SINGLE),
     CONNECT_REDIS("connect-redis", "node/connect-redis", Keys.SINGLE),
-    KEYV("Keyv", "node/keyv", Keys.INDEPENDENT),
+    KEYV("Keyv", "node/keyv", Keys.SINGLE),
     RATE_LIMIT_REDIS("rate-limit-redis", "node/rate-limit-redis", Keys.SINGLE),
     RATE_LIMITER_FLEXIBLE("rate-limiter-flexible", "node/rate-limiter-flexible", Keys.SINGLE),
     ASYNC_RATELIMITER("async-ratelimiter", "node/async-ratelimiter", Keys.SINGLE),

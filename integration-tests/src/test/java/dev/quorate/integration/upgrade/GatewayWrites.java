@@ -96,6 +96,7 @@ final class GatewayWrites implements AutoCloseable {
                 "--bucket=redis",
                 "--listen=127.0.0.1:" + listen,
                 "--deadline=" + Trial.TIMEOUT.toSeconds() + "s",
+                "--insecure",
                 "--timeout=30s",
                 "--endpoints=" + cluster.seeds(),
                 "--ca=" + cluster.operator().publicAuthority(),

@@ -2,6 +2,7 @@ package dev.quorate.redis.commands;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.util.Arrays;
@@ -44,6 +45,8 @@ public enum Command {
     PEXPIRE(Group.KEYS, -3, oneKey(ExpiryCommands.expire(ExpiryForm.PX))),
     EXPIREAT(Group.KEYS, -3, oneKey(ExpiryCommands.expire(ExpiryForm.EXAT))),
     PEXPIREAT(Group.KEYS, -3, oneKey(ExpiryCommands.expire(ExpiryForm.PXAT))),
+    RENAME(Group.KEYS, 3, KeyCommands::rename),
+    RENAMENX(Group.KEYS, 3, KeyCommands::renameNx),
     SCAN(Group.KEYS, -2),
 
     KEYS(Group.ALL_KEYS, 2),
@@ -84,6 +87,8 @@ public enum Command {
     MULTI(Group.TRANSACTIONS, 1),
     EXEC(Group.TRANSACTIONS, 1),
     DISCARD(Group.TRANSACTIONS, 1),
+    WATCH(Group.TRANSACTIONS, -2),
+    UNWATCH(Group.TRANSACTIONS, 1),
 
     EVAL(Group.SCRIPTS, -3),
     EVALSHA(Group.SCRIPTS, -3),
@@ -98,7 +103,7 @@ public enum Command {
     ECHO(Group.CONNECTION, 2, request -> Plan.of(Reply.of(request.get(1)))),
     QUIT(Group.CONNECTION, -1),
     INFO(Group.CONNECTION, -1),
-    TIME(Group.CONNECTION, 1, request -> Plan.of(new Plan.Part(null, Command::time, false))),
+    TIME(Group.CONNECTION, 1, request -> Plan.onKeys(List.of(), Command::time)),
     CLIENT_SETNAME(Group.CONNECTION, 3),
     CLIENT_SETINFO(Group.CONNECTION, 4),
     FUNCTION_FLUSH(Group.CONNECTION, -2);
@@ -185,7 +190,7 @@ public enum Command {
         return planner != null;
     }
 
-    /** Whether it takes any number of keys, and serves each by itself. */
+    /** Whether it takes any number of keys, and can serve each by itself. */
     public boolean isBulk() {
         return switch (this) {
             case MGET, MSET, DEL, UNLINK, EXISTS -> true;
@@ -195,7 +200,17 @@ public enum Command {
 
     /** @throws Refusal for a key that no bucket can hold */
     public Plan plan(List<Bytes> request) {
-        return requireNonNull(planner, "the command is not pure").apply(request);
+        Plan plan = requireNonNull(planner, "the command is not pure").apply(request);
+        return onlyReads() ? new Plan(plan.parts(), plan.answer(), true) : plan;
+    }
+
+    private boolean onlyReads() {
+        return switch (this) {
+            case GET, GETRANGE, MGET, STRLEN, EXISTS, TYPE, TTL, PTTL, TIME -> true;
+            case HGET, HMGET, HGETALL, HKEYS, HVALS, HSCAN, HEXISTS, HLEN -> true;
+            case ZSCORE, ZCARD, ZCOUNT, ZRANGE, ZREVRANGE, LINDEX -> true;
+            default -> false;
+        };
     }
 
     private String word() {
@@ -210,13 +225,15 @@ public enum Command {
         return request -> Plan.onKey(request.get(1), key -> command.apply(request, key));
     }
 
-    private static Plan eachKey(List<Bytes> request, Operation operation, Function<List<Reply>, Reply> answer) {
+    private static Plan eachKey(
+            List<Bytes> request, Function<KeyState, Reply> operation, Function<List<Reply>, Reply> answer) {
         return new Plan(
                 request.stream()
                         .skip(1)
-                        .map(key -> new Plan.Part(key, operation, false))
+                        .<Plan.Part>map(key -> new Plan.OnKey(key, operation))
                         .toList(),
-                answer);
+                answer,
+                false);
     }
 
     private static Reply sum(List<Reply> numbers) {
@@ -234,8 +251,8 @@ public enum Command {
                 });
     }
 
-    private static Reply time(KeyState state) {
-        long millis = state.nowMillis();
+    private static Reply time(Keyspace keyspace) {
+        long millis = keyspace.nowMillis();
         return new Reply.Array(
                 List.of(Reply.of(Bytes.decimal(millis / 1000)), Reply.of(Bytes.decimal(millis % 1000 * 1000))));
     }

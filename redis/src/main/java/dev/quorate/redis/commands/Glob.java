@@ -1,5 +1,6 @@
 package dev.quorate.redis.commands;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,7 +62,8 @@ public final class Glob {
             }
             places.add(accepted);
         }
-        return key -> matches(places, key);
+        // A field's name can be empty. In Redis, a single star matches that, and several do not.
+        return key -> (key.length() > 0 || places.size() <= 1) && matches(places, key);
     }
 
     /** @param places for each, the bytes that it accepts */

@@ -1,5 +1,7 @@
 package dev.quorate.redis.commands;
 
+import dev.quorate.gateway.refusals.Limits;
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -9,7 +11,7 @@ import java.util.function.Predicate;
 /** The commands on hashes. A hash is one stored value, so each of them reads the whole hash, and each change writes it. */
 final class HashCommands {
     /** A match can take a step for each byte of the pattern and each byte of a name, and no other command is served meanwhile. */
-    private static final long MOST_STEPS_OF_MATCH = 64L * KeyState.LARGEST_RECORD_BYTES;
+    private static final long MOST_STEPS_OF_MATCH = 64L * Limits.MAX_RECORD_BYTES;
 
     private HashCommands() {}
 

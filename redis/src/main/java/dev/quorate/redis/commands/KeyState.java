@@ -1,5 +1,10 @@
 package dev.quorate.redis.commands;
 
+import dev.quorate.gateway.refusals.Limits;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.steps.State;
+import dev.quorate.gateway.store.Key;
+import dev.quorate.gateway.store.Value;
 import dev.quorate.redis.protocol.Bytes;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -10,12 +15,9 @@ import org.jspecify.annotations.Nullable;
  * One key's value and expiry at one moment, as commands see and change them. Each unit works on a {@link #draft}, which is dropped if the unit is refused.
  * Only one thread uses a state at a time.
  */
-public final class KeyState {
+public final class KeyState implements State<KeyState> {
     /** The expiry of a key that has none. */
     public static final long NEVER = Long.MAX_VALUE;
-
-    /** No cluster takes more for a key and its value together. */
-    public static final int LARGEST_RECORD_BYTES = 1 << 20;
 
     private static final int LONGEST_LIFE_DAYS = 3650;
 
@@ -45,25 +47,34 @@ public final class KeyState {
         this.recordLimitBytes = recordLimitBytes;
     }
 
-    /** For commands and scripts that need only the time. */
-    public static KeyState withoutKey(long nowMillis) {
-        return new KeyState(0, null, NEVER, nowMillis, LARGEST_RECORD_BYTES);
+    /** Redis names the last millisecond in which a key exists, and Quorate the first in which it does not. */
+    public static KeyState of(Key key, @Nullable Value value, long nowMillis, int recordLimitBytes) {
+        Bytes stored = value == null ? null : Bytes.wrap(value.bytes());
+        long expiryMillis = value == null || value.expiryMillis() == Value.NEVER ? NEVER : value.expiryMillis() - 1;
+        return new KeyState(key.name().length, stored, expiryMillis, nowMillis, recordLimitBytes);
     }
 
-    /** A copy that has not changed yet. This state must not be changed afterwards. */
+    @Override
     public KeyState draft() {
         KeyState draft = new KeyState(keyBytes, stored, expiryMillis, nowMillis, recordLimitBytes);
         draft.content = content;
         return draft;
     }
 
-    /** Whether a command has written to this draft, even the value that it had. */
+    @Override
     public boolean changed() {
         return changed;
     }
 
-    /** What the bucket has to hold; null if the key is absent. */
-    public @Nullable Bytes stored() {
+    @Override
+    public @Nullable Value value() {
+        Bytes bytes = stored();
+        return bytes == null ? null : new Value(bytes.array(), expiryMillis == NEVER ? Value.NEVER : expiryMillis + 1);
+    }
+
+    /** Null if the key is absent. */
+    @Nullable
+    Bytes stored() {
         return content == null ? stored : content.stored();
     }
 
@@ -75,7 +86,7 @@ public final class KeyState {
         return nowMillis;
     }
 
-    boolean exists() {
+    public boolean exists() {
         return stored != null || content != null;
     }
 
@@ -146,6 +157,20 @@ public final class KeyState {
         return existed;
     }
 
+    /** Replaces the other key's value and expiry, and deletes this key. A move to the same key changes nothing. */
+    void moveTo(KeyState target) {
+        if (target == this) {
+            return;
+        }
+        target.requireRoom(valueBytes());
+        target.stored = stored;
+        target.content = content;
+        target.ownsContent = false;
+        target.expiryMillis = expiryMillis;
+        target.changed = true;
+        delete();
+    }
+
     /** A time that has come deletes the key. */
     void expireAt(long millis) {
         if (millis <= nowMillis) {
@@ -204,12 +229,6 @@ public final class KeyState {
 
     /** Every change writes the whole value, which may be from a time or a node with a higher limit. */
     private void requireRoom(int valueBytes) {
-        if (keyBytes + valueBytes > recordLimitBytes) {
-            throw new Refusal(
-                    Refusal.Kind.TOO_LARGE,
-                    "replication.maxRecord",
-                    "key and value together would have " + (keyBytes + valueBytes) + " bytes, more than the limit of "
-                            + recordLimitBytes + " (setting replication.maxRecord, at most 1MiB); nothing was written");
-        }
+        Limits.requireRecord(keyBytes + valueBytes, recordLimitBytes);
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 
 /** The commands on strings. Each makes its checks in the order of Redis, which decides the error if several apply, and before it changes anything. */
 final class StringCommands {
@@ -74,7 +75,11 @@ final class StringCommands {
     }
 
     static Reply setNx(List<Bytes> request, KeyState key) {
-        return setIfAbsent(request.get(2), key);
+        boolean absent = !key.exists();
+        if (absent) {
+            replace(request.get(2), key);
+        }
+        return Reply.of(absent);
     }
 
     static Command.OnKey setExpiring(ExpiryForm form) {
@@ -93,25 +98,26 @@ final class StringCommands {
         List<Plan.Part> parts = new ArrayList<>();
         for (int i = 1; i < request.size(); i += 2) {
             Bytes value = request.get(i + 1);
-            parts.add(new Plan.Part(request.get(i), key -> replace(value, key), false));
+            parts.add(new Plan.OnKey(request.get(i), key -> replace(value, key)));
         }
-        return new Plan(parts, replies -> Reply.OK);
+        return new Plan(parts, replies -> Reply.OK, false);
     }
 
-    /** Locks rely on its atomicity, so {@code --independent-keys} does not allow several keys. */
+    /** Locks rely on its atomicity, so it is one part. */
     static Plan multiSetNx(List<Bytes> request) {
         if (request.size() % 2 == 0) {
             return Plan.of(CommandError.arity("msetnx").reply());
         }
-        for (int i = 3; i < request.size(); i += 2) {
-            if (!request.get(i).equals(request.get(1))) {
-                throw new Refusal(
-                        Refusal.Kind.SEVERAL_KEYS,
-                        "MSETNX with several keys",
-                        "MSETNX may have only one key, even with --independent-keys; nothing was written");
+        List<Bytes> keys = IntStream.range(0, request.size() / 2)
+                .mapToObj(pair -> request.get(1 + 2 * pair))
+                .toList();
+        return Plan.onKeys(keys, keyspace -> {
+            boolean absent = keys.stream().map(keyspace::get).noneMatch(KeyState::exists);
+            for (int i = 1; absent && i < request.size(); i += 2) {
+                replace(request.get(i + 1), keyspace.get(request.get(i)));
             }
-        }
-        return Plan.onKey(request.get(1), key -> setIfAbsent(request.get(request.size() - 1), key));
+            return Reply.of(absent);
+        });
     }
 
     static Reply length(List<Bytes> request, KeyState key) {
@@ -144,14 +150,6 @@ final class StringCommands {
         } catch (ArithmeticException overflow) {
             throw new CommandError("ERR increment or decrement would overflow");
         }
-    }
-
-    private static Reply setIfAbsent(Bytes value, KeyState key) {
-        boolean absent = !key.exists();
-        if (absent) {
-            replace(value, key);
-        }
-        return Reply.of(absent);
     }
 
     private static Reply replace(Bytes value, KeyState key) {

@@ -1,5 +1,6 @@
 package dev.quorate.redis.commands;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

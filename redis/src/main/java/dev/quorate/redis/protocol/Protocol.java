@@ -39,7 +39,7 @@ public enum Protocol {
         } else if (reply instanceof Reply.Numeral numeral) {
             numeral(numeral, out);
         } else if (this == RESP2) {
-            line('$', -1, out);
+            line(reply instanceof Reply.NilArray ? '*' : '$', -1, out);
         } else {
             line('_', "", out);
         }

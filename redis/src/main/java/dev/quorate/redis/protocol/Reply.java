@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Reply {
     Reply OK = new Status("OK");
     Reply NIL = new Nil();
+    Reply NIL_ARRAY = new NilArray();
     Reply ZERO = new Int(0);
     Reply ONE = new Int(1);
 
@@ -84,6 +85,14 @@ public sealed interface Reply {
     }
 
     record Nil() implements Reply {
+        @Override
+        public long weightBytes() {
+            return ELEMENT_BYTES;
+        }
+    }
+
+    /** The reply to EXEC if a watched key has changed. RESP3 sends it as any nil. */
+    record NilArray() implements Reply {
         @Override
         public long weightBytes() {
             return ELEMENT_BYTES;

@@ -3,8 +3,8 @@ package dev.quorate.redis.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How large a command or transaction may be. Every one may have {@link #MOST_BYTES} and {@link #MOST_ARGUMENTS}. A bulk call, whose keys are served one by
- * one, may exceed both, and is then bounded by the memory that it holds.
+ * How large a command or transaction may be. Every one may have {@link #MOST_BYTES} and {@link #MOST_ARGUMENTS}. A bulk call, whose keys can be served one
+ * by one, may exceed both, and is then bounded by the memory that it holds.
  *
  * @param bulkBytes that memory; 0 if there are no bulk calls
  */

@@ -1,6 +1,6 @@
 package dev.quorate.redis.scripts;
 
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,7 +1,7 @@
 package dev.quorate.redis.scripts;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.commands.CommandError;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.util.List;
@@ -11,7 +11,7 @@ public interface Interpreter extends AutoCloseable {
     /** The commands that a running script calls. */
     interface Calls {
         /**
-         * Runs a command on the script's key. An error that Redis has too comes back as a {@link Reply.Failure}.
+         * Runs a command on the script's keys. An error that Redis has too comes back as a {@link Reply.Failure}.
          *
          * @param request the command's name and its arguments
          * @throws Refusal which should end the script at once. It is the reply even if the script catches it

@@ -1,28 +1,28 @@
 package dev.quorate.redis.scripts;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.CommandError;
-import dev.quorate.redis.commands.KeyState;
+import dev.quorate.redis.commands.Keyspace;
 import dev.quorate.redis.commands.Plan;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import dev.quorate.redis.protocol.SizeLimit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the calls of one run of a script to the state of its declared key. It remembers a refusal, so that the script cannot swallow that with pcall. */
+/** Applies the calls of one run of a script to its declared keys. It remembers a refusal, so that the script cannot swallow that with pcall. */
 final class KeyCalls implements Interpreter.Calls {
-    private final @Nullable Bytes key;
-    private final KeyState state;
+    private final Set<Bytes> declared;
+    private final Keyspace keyspace;
     private @Nullable Refusal refusal;
 
-    /** @param key null if the script has declared none */
-    KeyCalls(@Nullable Bytes key, KeyState state) {
-        this.key = key;
-        this.state = state;
+    KeyCalls(List<Bytes> declared, Keyspace keyspace) {
+        this.declared = new HashSet<>(declared);
+        this.keyspace = keyspace;
     }
 
     @Override
@@ -58,13 +58,13 @@ final class KeyCalls implements Interpreter.Calls {
         List<Reply> replies = new ArrayList<>();
         long weightBytes = 0;
         for (Plan.Part part : plan.parts()) {
-            if (part.key() != null && !Objects.equals(part.key(), key)) {
+            if (!declared.containsAll(part.keys())) {
                 throw new Refusal(
                         Refusal.Kind.SEVERAL_KEYS,
                         "an undeclared key in a script",
-                        "a script may use only the one key that it declares in KEYS; nothing was written");
+                        "a script may use only the keys that it declares in KEYS; nothing was written");
             }
-            Reply reply = part.operation().replyTo(state);
+            Reply reply = part.replyTo(keyspace);
             replies.add(reply);
             // MGET can name one key thousands of times, and HMGET one field. Other replies have at most one record.
             weightBytes += reply.weightBytes();

@@ -2,8 +2,8 @@ package dev.quorate.redis.scripts;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.commands.CommandError;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.quorate.redis.scripts;
 
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.gateway.refusals.Refusal;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.quorate.redis.scripts;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.CommandError;
-import dev.quorate.redis.commands.Operation;
+import dev.quorate.redis.commands.Keyspace;
 import dev.quorate.redis.commands.Plan;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.util.LinkedHashMap;
@@ -74,34 +74,27 @@ public final class ScriptCommands {
         }
         List<Bytes> keys = request.subList(3, 3 + (int) keyCount);
         List<Bytes> arguments = request.subList(3 + (int) keyCount, request.size());
-        Bytes key = keys.isEmpty() ? null : keys.get(0);
-        if (!keys.stream().allMatch(other -> other.equals(keys.get(0)))) {
-            throw new Refusal(
-                    Refusal.Kind.SEVERAL_KEYS,
-                    "a script with several keys",
-                    "the script declares " + keyCount
-                            + " keys, and may have only one, even with --independent-keys; nothing was written");
-        }
         Script script = command == Command.EVAL ? remember(request.get(1)) : find(request.get(1));
         if (script == null) {
             throw new CommandError("NOSCRIPT No matching script. Please use EVAL.");
         }
-        Operation run = state -> {
-            KeyCalls calls = new KeyCalls(key, state);
-            Operation lua = same -> compiled(script).run(script, keys, arguments, calls);
-            Reply reply = lua.replyTo(state);
-            calls.throwIfRefused();
-            return reply;
+        Function<Keyspace, Reply> run = keyspace -> {
+            KeyCalls calls = new KeyCalls(keys, keyspace);
+            try {
+                return compiled(script).run(script, keys, arguments, calls);
+            } finally {
+                calls.throwIfRefused();
+            }
         };
-        return Plan.of(new Plan.Part(key, run, true));
+        return Plan.of(new Plan.OnKeys(keys, run, true));
     }
 
     private Plan load(Script script) {
-        Operation compile = state -> {
+        Function<Keyspace, Reply> compile = keyspace -> {
             compiled(script);
             return Reply.bulk(script.digest());
         };
-        return Plan.of(new Plan.Part(null, compile, true));
+        return Plan.of(new Plan.OnKeys(List.of(), compile, true));
     }
 
     private Interpreter compiled(Script script) {

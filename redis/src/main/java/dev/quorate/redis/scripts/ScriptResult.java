@@ -6,7 +6,7 @@ import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TNUMBER;
 import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TSTRING;
 import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TTABLE;
 
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.quorate.redis.scripts;
 import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TNUMBER;
 import static party.iroiro.luajava.lua51.Lua51Consts.LUA_TSTRING;
 
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.NumberText;
 import dev.quorate.redis.protocol.Reply;

@@ -1,9 +1,8 @@
 package dev.quorate.redis.scripts;
 
+import dev.quorate.gateway.server.Log;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -98,9 +97,11 @@ final class Watchdog implements AutoCloseable {
         timer.shutdownNow();
     }
 
-    /** Without the orderly stop, which would wait for the script. */
+    /** Without the orderly stop, which would wait for the script. It also ends if nobody reads the line. */
     private static void endProcess(String line) {
-        System.err.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line);
+        Log log = new Log(System.err::println);
+        log.accept(line);
+        log.flush();
         Runtime.getRuntime().halt(1);
     }
 }

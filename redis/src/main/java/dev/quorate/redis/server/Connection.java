@@ -1,23 +1,22 @@
 package dev.quorate.redis.server;
 
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.server.ClientConnection;
+import dev.quorate.gateway.server.Patience;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
-import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The socket of one client. It reads while its {@link Intake} can decode, and sends the answers of its {@link Pipeline}. Clients resend their commands after
- * a disconnect, so the gateway closes a connection only after QUIT or a malformed request, if the client stalls, and when it stops.
+ * a disconnect, so the gateway closes a connection only after QUIT, a malformed request or the end of its input, if the client stalls, and when it stops.
  * Confined to the loop.
  */
-final class Connection extends ChannelInboundHandlerAdapter {
+final class Connection extends ClientConnection {
     private static final int PIECE_BYTES = 64 << 10;
 
     /** What Netty needs for each piece that waits for the socket. */
@@ -41,28 +40,39 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable ByteBuf output;
     private long socketBytes;
     private boolean scheduled;
-    private boolean closing;
+    private boolean lingers;
     private boolean closed;
 
-    Connection(Services services, DuplexChannel channel) {
+    Connection(Services services, DuplexChannel channel, long id) {
+        super(services.resources().refusals(), "rediss");
         this.services = services;
         this.channel = channel;
-        this.session = new Session(services, ++services.counts().connections);
+        this.session = new Session(services, id);
         this.pipeline = new Pipeline(services, this::wake);
         this.intake = new Intake(services, session, pipeline, this::wake);
     }
 
-    /** Stops reading, answers what has begun, and closes. */
-    void stop() {
+    @Override
+    protected void stop() {
         intake.end();
         pipeline.refuseUnstarted(STOPPING);
         wake();
     }
 
-    void secondPassed() {
+    @Override
+    protected void inputEnded() {
+        intake.noMoreInput();
+        if (lingers) {
+            close();
+        }
+        wake();
+    }
+
+    @Override
+    protected void secondPassed() {
         if (socketBytes > 0 && forReading.runsOut()) {
             forReading.renew();
-            services.refusals().record(NOT_READING);
+            services.resources().refusals().record(NOT_READING);
             close();
         } else {
             intake.secondPassed();
@@ -81,19 +91,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         intake.end();
         pipeline.abandon(STOPPING);
         wake();
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        if (failure instanceof SSLException || failure.getCause() instanceof SSLException) {
-            // The exception quotes the client's bytes, which may be a password in plaintext.
-            services.refusals()
-                    .record(new Refusal(Refusal.Kind.MALFORMED, "TLS failed; clients need rediss:// and the CA", ""));
-        } else if (!(failure instanceof IOException)) {
-            services.refusals()
-                    .record(new Refusal(Refusal.Kind.FAILED, failure.getClass().getName() + " in a connection", ""));
-        }
-        close();
     }
 
     private void wake() {
@@ -121,8 +118,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             services.counts().readingPauses += reads ? 0 : 1;
             channel.config().setAutoRead(reads);
         }
-        if (intake.hasEnded() && pipeline.size() == 0 && socketBytes == 0 && !closing && !closed) {
-            closing = true;
+        if (intake.hasEnded() && pipeline.size() == 0 && socketBytes == 0 && !lingers && !closed) {
+            lingers = true;
             linger();
         }
     }
@@ -188,7 +185,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         ChannelFuture ended = tls == null ? channel.newSucceededFuture() : tls.closeOutbound();
         var unused = ended.addListener(done -> {
-            var ignored = channel.shutdownOutput();
+            var ignored = intake.hasAllInput() ? channel.close() : channel.shutdownOutput();
         });
         services.loop().after(LINGER_NANOS, this::close);
     }

@@ -1,29 +1,25 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.gateway.server.ServerSettings;
 import dev.quorate.redis.protocol.SizeLimit;
-import java.net.InetSocketAddress;
-import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the operator has chosen for a gateway.
  *
- * @param metrics where {@code /metrics}, {@code /servingz} and {@code /readyz} are served; null for nowhere
- * @param independentKeys the statement that the application needs neither atomicity nor order between different keys
- * @param deadline of a step
+ * @param buckets one for each database
+ * @param independentKeys the statement that the application needs no order between different keys, and no atomicity beyond the limits of a transaction
  * @param passwords null if clients need none
- * @param tls null for plaintext
  */
 public record GatewaySettings(
-        InetSocketAddress listen,
-        @Nullable InetSocketAddress metrics,
+        ServerSettings server,
+        List<String> buckets,
         boolean independentKeys,
-        Duration deadline,
-        @Nullable Passwords passwords,
-        @Nullable ServerTls tls,
-        Capacity capacity) {
+        @Nullable Passwords passwords) {
 
+    /** With the full limits, a bulk call has the memory for a transaction with a DEL for each key of the largest answer to KEYS. */
     SizeLimit sizeLimit() {
-        return independentKeys ? new SizeLimit(capacity.bulkBytes()) : SizeLimit.ORDINARY;
+        return independentKeys ? new SizeLimit(server.capacity().requestBytes() / 4 * 3) : SizeLimit.ORDINARY;
     }
 }

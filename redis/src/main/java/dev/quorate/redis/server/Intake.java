@@ -1,9 +1,11 @@
 package dev.quorate.redis.server;
 
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.server.Budget;
+import dev.quorate.gateway.server.Patience;
+import dev.quorate.gateway.steps.Loop;
 import dev.quorate.redis.protocol.RequestDecoder;
 import dev.quorate.redis.steps.Job;
-import dev.quorate.redis.steps.Loop;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -57,6 +59,7 @@ final class Intake {
     private long transactionBytes;
     private boolean waits;
     private long waitsUntilNanos;
+    private boolean hasAllInput;
     private boolean ended;
 
     Intake(Services services, Session session, Pipeline pipeline, Runnable wake) {
@@ -79,6 +82,15 @@ final class Intake {
         return !input.isEmpty();
     }
 
+    /** The client has closed its sending side. Its complete commands still become jobs. */
+    void noMoreInput() {
+        hasAllInput = true;
+    }
+
+    boolean hasAllInput() {
+        return hasAllInput;
+    }
+
     /** Whether no further job will come. */
     boolean hasEnded() {
         return ended;
@@ -98,6 +110,9 @@ final class Intake {
             }
             handle(event);
         }
+        if (hasAllInput && input.isEmpty() && !ended) {
+            end();
+        }
     }
 
     /** While input waits here, the gateway is the slow one, so that time counts only against a client without the password. */
@@ -112,6 +127,8 @@ final class Intake {
             endWith(LATE_COMMAND);
         } else if (input.isEmpty() && transactionBytes > 0 && forExec.runsOut()) {
             abortTransaction(LATE_EXEC);
+        } else if (input.isEmpty() && pipeline.size() == 0) {
+            session.idleSecondPassed();
         }
     }
 
@@ -123,7 +140,7 @@ final class Intake {
         services.requests().stopWaiting(wake);
         // A timer may keep this object for a while, so what the budget gets back must really be dropped.
         decoder.skipRequest();
-        session.discardTransaction();
+        session.end();
         release(partialBytes + transactionBytes);
         partialBytes = 0;
         transactionBytes = 0;
@@ -192,7 +209,7 @@ final class Intake {
         if (transactionBytes == 0) {
             forExec.renew();
         }
-        long jobBytes = JOB_BYTES + (long) TASK_BYTES * Math.min(job.tasks(), Pipeline.WIDEST_WINDOW);
+        long jobBytes = JOB_BYTES + (long) TASK_BYTES * Math.min(job.width(), Pipeline.WIDEST_WINDOW);
         take(jobBytes);
         pipeline.add(job, session.protocol(), jobBytes + bytes - transactionBytes);
     }
@@ -228,7 +245,7 @@ final class Intake {
         }
         Loop loop = services.loop();
         if (!waits) {
-            long patienceNanos = services.settings().deadline().toNanos();
+            long patienceNanos = services.settings().server().deadline().toNanos();
             waits = true;
             waitsUntilNanos = loop.nanos() + patienceNanos;
             loop.after(patienceNanos, wake);

@@ -1,6 +1,6 @@
 package dev.quorate.redis.server;
 
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import java.util.List;
 
@@ -33,7 +33,6 @@ final class RefusedChanges {
                 }
             }
             case "watch" -> assumesWatch = true;
-            case "unwatch" -> assumesWatch = false;
             case "client" -> {
                 assumesTracking = setting.equals("tracking on") || (assumesTracking && !setting.equals("tracking off"));
                 // The client would take the reply to one command for that to another.
@@ -60,8 +59,12 @@ final class RefusedChanges {
         assumedDatabase = NONE;
     }
 
-    /** Returns whether the client has made the transaction depend on a WATCH. */
-    boolean endTransaction() {
+    void watchHasLapsed() {
+        assumesWatch = true;
+    }
+
+    /** Returns whether the client relies on a WATCH that is not in force. */
+    boolean endWatch() {
         boolean watched = assumesWatch;
         assumesWatch = false;
         return watched;

@@ -1,63 +1,65 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.server.Budget;
+import dev.quorate.gateway.server.Resources;
+import dev.quorate.gateway.steps.Loop;
+import dev.quorate.redis.commands.KeyState;
+import dev.quorate.redis.commands.RefusalReplies;
+import dev.quorate.redis.protocol.Reply;
 import dev.quorate.redis.scripts.ScriptCommands;
-import dev.quorate.redis.steps.Loop;
+import dev.quorate.redis.steps.Listings;
+import dev.quorate.redis.steps.Plans;
 import dev.quorate.redis.steps.Scans;
-import dev.quorate.redis.steps.Steps;
-import dev.quorate.redis.steps.Store;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 
 /** What the connections of one gateway share. Confined to the loop. */
 record Services(
         GatewaySettings settings,
-        int databases,
-        Loop loop,
-        Steps steps,
+        Resources<KeyState> resources,
+        Plans plans,
         Scans scans,
         ScriptCommands scripts,
-        Budget requests,
-        Budget replies,
-        RefusalLog refusals,
         Counts counts) {
 
+    /** Current clients try this at each connect, and do without it. A warning or an alert about it would never end. */
+    private static final String HARMLESS = "CLIENT MAINT_NOTIFICATIONS";
+
     static final class Counts {
-        long connections;
         long commands;
         long readingPauses;
         long runningTasks;
     }
 
-    /**
-     * @param workers run scripts
-     * @param readers read the pages of scans
-     */
-    static Services of(
-            GatewaySettings settings,
-            Store store,
-            Loop loop,
-            Executor workers,
-            Executor readers,
-            RandomGenerator random,
-            Consumer<String> log) {
-        Steps steps = new Steps(
-                store,
-                loop,
-                workers,
-                random,
-                settings.deadline(),
-                settings.capacity().valueBytes());
-        return new Services(
-                settings,
-                store.databases(),
-                loop,
-                steps,
-                new Scans(store, steps, loop, readers),
-                new ScriptCommands(),
-                new Budget(settings.capacity().requestBytes()),
-                new Budget(settings.capacity().replyBytes()),
-                new RefusalLog(loop, log),
-                new Counts());
+    /** @param readers read the pages of scans */
+    static Services of(GatewaySettings settings, Resources<KeyState> resources, Listings listings, Executor readers) {
+        Plans plans = new Plans(resources.steps(), settings.buckets(), settings.independentKeys());
+        Scans scans = new Scans(
+                listings,
+                plans,
+                resources.loop(),
+                readers,
+                settings.server().capacity().valueBytes());
+        return new Services(settings, resources, plans, scans, new ScriptCommands(), new Counts());
+    }
+
+    Loop loop() {
+        return resources.loop();
+    }
+
+    Budget requests() {
+        return resources.requests();
+    }
+
+    Budget replies() {
+        return resources.replies();
+    }
+
+    /** Counts and logs the refusal, and returns its reply. */
+    Reply refuse(Refusal refusal) {
+        if (!refusal.subject().equals(HARMLESS)) {
+            resources.refusals().record(refusal);
+        }
+        return RefusalReplies.of(refusal);
     }
 }

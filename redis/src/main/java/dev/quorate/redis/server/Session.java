@@ -1,10 +1,11 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.server.Patience;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.CommandError;
 import dev.quorate.redis.commands.Glob;
 import dev.quorate.redis.commands.Plan;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.commands.ScanQuery;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Protocol;
@@ -12,7 +13,7 @@ import dev.quorate.redis.protocol.Reply;
 import dev.quorate.redis.protocol.RequestDecoder;
 import dev.quorate.redis.protocol.SizeLimit;
 import dev.quorate.redis.steps.Job;
-import dev.quorate.redis.steps.PlanJob;
+import dev.quorate.redis.steps.Watch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +28,10 @@ final class Session {
     private final Services services;
     private final Handshake handshake;
     private final RefusedChanges refusedChanges = new RefusedChanges();
+    private final Patience forWatchedExec = new Patience();
     private int database;
     private @Nullable Transaction transaction;
+    private @Nullable Watch watch;
     private boolean hasQuit;
 
     Session(Services services, long id) {
@@ -54,8 +57,18 @@ final class Session {
         return transaction != null && !transaction.isAborted();
     }
 
-    void discardTransaction() {
+    /** No further command will come. */
+    void end() {
         transaction = null;
+        unwatch();
+    }
+
+    /** The connection has had no command to answer. A watch holds memory, so it has a limited time too. */
+    void idleSecondPassed() {
+        if (watch != null && forWatchedExec.runsOut()) {
+            unwatch();
+            refusedChanges.watchHasLapsed();
+        }
     }
 
     /** Drops the queued commands. The transaction stays open, since the client's next commands still belong to it. */
@@ -90,11 +103,11 @@ final class Session {
     }
 
     private boolean isAsNew() {
-        return database == 0 && transaction == null && handshake.isAsNew();
+        return database == 0 && transaction == null && watch == null && handshake.isAsNew();
     }
 
     Job refuse(Refusal refusal) {
-        return fail(services.refusals().record(refusal));
+        return fail(services.refuse(refusal));
     }
 
     /** The decoder knows no commands, so it lets any have the size of a bulk call. */
@@ -117,7 +130,7 @@ final class Session {
 
     private Job run(Command command, List<Bytes> request) {
         if (hasPlan(command)) {
-            return jobOf(command, plan(command, request));
+            return jobOf(plan(command, request), null);
         }
         List<Bytes> arguments = request.subList(1, request.size());
         return switch (command) {
@@ -131,6 +144,11 @@ final class Session {
                 yield Job.of(Reply.OK);
             }
             case EXEC, DISCARD -> throw new CommandError("ERR " + command.title() + " without MULTI");
+            case WATCH -> watch(arguments);
+            case UNWATCH -> {
+                unwatch();
+                yield Job.of(Reply.OK);
+            }
             case HELLO -> Job.of(handshake.hello(request));
             case AUTH -> Job.of(handshake.auth(request));
             case SELECT -> Job.of(select(arguments.get(0)));
@@ -147,16 +165,22 @@ final class Session {
     }
 
     private Job continueTransaction(Transaction open, Command command, RequestDecoder.Request request) {
+        // Unlike other errors, these two leave the transaction intact.
         if (command == Command.MULTI) {
-            // Unlike other errors, this one leaves the transaction intact.
             return Job.of(new Reply.Failure("ERR MULTI calls can not be nested"));
+        }
+        if (command == Command.WATCH) {
+            return Job.of(new Reply.Failure("ERR WATCH inside MULTI is not allowed"));
         }
         if (command == Command.EXEC || command == Command.DISCARD) {
             transaction = null;
-            boolean watched = refusedChanges.endTransaction();
-            return command == Command.EXEC ? execute(open, watched) : Job.of(Reply.OK);
+            try {
+                return command == Command.EXEC ? execute(open) : Job.of(Reply.OK);
+            } finally {
+                unwatch();
+            }
         }
-        if (!hasPlan(command)) {
+        if (!hasPlan(command) && command != Command.UNWATCH) {
             throw new Refusal(
                     Refusal.Kind.UNSUPPORTED,
                     command.title() + " in a transaction",
@@ -166,7 +190,7 @@ final class Session {
         return Job.of(QUEUED);
     }
 
-    private Job execute(Transaction ended, boolean watched) {
+    private Job execute(Transaction ended) {
         Refusal cause = ended.cause();
         if (cause != null) {
             throw cause;
@@ -174,18 +198,40 @@ final class Session {
         if (ended.isAborted()) {
             throw new CommandError("EXECABORT Transaction discarded because of previous errors.");
         }
-        if (watched) {
+        if (refusedChanges.endWatch()) {
             // Not the nil of a changed key, after which clients try again without end.
             throw new Refusal(
-                    Refusal.Kind.UNSUPPORTED,
-                    "EXEC after a refused WATCH",
-                    "the transaction depends on a WATCH, which the Quorate gateway does not serve;"
-                            + " nothing was written. Compare and write in one script instead");
+                    Refusal.Kind.LIMIT,
+                    "EXEC after a refused or lapsed WATCH",
+                    "the transaction depends on a WATCH that was refused, or that has waited for more than the limit of "
+                            + Patience.SECONDS + " seconds; nothing was written");
         }
         List<Plan> plans = ended.queued().stream()
-                .map(queued -> plan(queued.command(), queued.request()))
+                .map(queued -> queued.command() == Command.UNWATCH
+                        ? Plan.of(Reply.OK)
+                        : plan(queued.command(), queued.request()))
                 .toList();
-        return jobOf(Command.MULTI, Plan.transaction(plans));
+        Job job = jobOf(Plan.transaction(plans), watch);
+        // The job needs the watch until it has run, and ends it then.
+        watch = null;
+        return job;
+    }
+
+    private Job watch(List<Bytes> keys) {
+        refusedChanges.requireUsableKeys();
+        if (watch == null) {
+            watch = new Watch(services.plans(), services.requests());
+            forWatchedExec.renew();
+        }
+        return watch.add(database, keys);
+    }
+
+    private void unwatch() {
+        refusedChanges.endWatch();
+        if (watch != null) {
+            watch.end();
+            watch = null;
+        }
     }
 
     private static boolean hasPlan(Command command) {
@@ -200,23 +246,16 @@ final class Session {
         }
     }
 
-    private Job jobOf(Command command, Plan plan) {
-        for (Plan.Part part : plan.parts()) {
-            if (part.key() != null) {
-                refusedChanges.requireUsableKeys();
-                break;
-            }
+    private Job jobOf(Plan plan, @Nullable Watch condition) {
+        if (plan.parts().stream().anyMatch(part -> !part.keys().isEmpty())) {
+            refusedChanges.requireUsableKeys();
         }
-        Job job = new PlanJob(services.steps(), database, plan);
-        if (job.tasks() > 1) {
-            requireIndependentKeys(command, "has " + job.tasks() + " keys");
-        }
-        return job;
+        return services.plans().jobOf(database, plan, condition);
     }
 
     private Job onAllKeys(Command command, List<Bytes> arguments) {
         refusedChanges.requireUsableKeys();
-        requireIndependentKeys(command, "uses all keys");
+        requireIndependentKeys(command);
         if (command == Command.KEYS) {
             return services.scans().keys(database, new Glob(arguments.get(0)));
         }
@@ -225,17 +264,16 @@ final class Session {
         }
         return command == Command.FLUSHDB
                 ? services.scans().flush(database, database)
-                : services.scans().flush(0, services.databases() - 1);
+                : services.scans().flush(0, services.plans().databases() - 1);
     }
 
-    private void requireIndependentKeys(Command command, String fact) {
+    private void requireIndependentKeys(Command command) {
         if (!services.settings().independentKeys()) {
             throw new Refusal(
                     Refusal.Kind.SEVERAL_KEYS,
                     command.title() + " without --independent-keys",
-                    command.title() + " " + fact
-                            + ", and Quorate is atomic only for one; nothing was written. If the application needs"
-                            + " neither atomicity nor order between keys, start kvctl redis with --independent-keys");
+                    command.title() + " uses all keys, which no transaction can; nothing was written. If it need not be"
+                            + " atomic, start kvctl redis with --independent-keys");
         }
     }
 
@@ -259,7 +297,7 @@ final class Session {
 
     private Reply select(Bytes number) {
         long wanted = CommandError.number(number);
-        if (wanted < 0 || wanted >= services.databases()) {
+        if (wanted < 0 || wanted >= services.plans().databases()) {
             // The text is that of Redis, but the operator has to learn of it.
             throw new Refusal(
                     Refusal.Kind.UNSUPPORTED, "SELECT of a database without a --bucket", "DB index is out of range");

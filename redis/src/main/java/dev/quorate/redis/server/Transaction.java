@@ -1,7 +1,7 @@
 package dev.quorate.redis.server;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.commands.Command;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.RequestDecoder;
 import dev.quorate.redis.protocol.SizeLimit;

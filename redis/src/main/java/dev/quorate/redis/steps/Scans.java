@@ -1,8 +1,12 @@
 package dev.quorate.redis.steps;
 
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.steps.Caller;
+import dev.quorate.gateway.steps.Loop;
+import dev.quorate.gateway.steps.Outcome;
+import dev.quorate.gateway.steps.Steps;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.Glob;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.commands.ScanQuery;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
@@ -32,8 +36,8 @@ public final class Scans {
     /** @param nextCursor 0 after the last page */
     private record Page(List<Bytes> keys, long nextCursor) {}
 
-    private final Store store;
-    private final Steps steps;
+    private final Listings listings;
+    private final Plans plans;
     private final Loop loop;
     private final Executor readers;
 
@@ -42,14 +46,16 @@ public final class Scans {
 
     private long collectedBytes;
 
-    /** @param readers get at most one task for each connection */
-    public Scans(Store store, Steps steps, Loop loop, Executor readers) {
-        this.store = store;
-        this.steps = steps;
+    /**
+     * @param readers get at most one task for each connection
+     * @param valueBytes the memory for the values of running steps
+     */
+    public Scans(Listings listings, Plans plans, Loop loop, Executor readers, long valueBytes) {
+        this.listings = listings;
+        this.plans = plans;
         this.loop = loop;
         this.readers = readers;
-        this.mostCollectedBytes =
-                Math.max(Unit.LARGEST_REPLY_BYTES, steps.values().limitBytes() / 2);
+        this.mostCollectedBytes = Math.max(Steps.MAX_ANSWER_BYTES, valueBytes / 2);
     }
 
     public Job scan(int database, ScanQuery query) {
@@ -68,11 +74,11 @@ public final class Scans {
         return new Alone(caller -> new Flush(firstDatabase, lastDatabase, caller).readPage(0));
     }
 
-    private void read(int database, ScanQuery query, Caller caller, Consumer<Page> then) {
+    private void read(int database, ScanQuery query, Caller<Reply> caller, Consumer<Page> then) {
         CompletableFuture<Page> page = caller.isGone()
                 ? CompletableFuture.failedFuture(Steps.CALLER_GONE)
                 : CompletableFuture.supplyAsync(() -> page(database, query), readers);
-        loop.when(page, then, refusal -> caller.ended(Outcome.of(refusal)));
+        loop.when(page, then, refusal -> caller.ended(Outcome.refused(refusal)));
     }
 
     /**
@@ -82,15 +88,15 @@ public final class Scans {
     private Page page(int database, ScanQuery query) {
         // The last key of a full page usually shares the next cursor.
         int pageSize = Math.min(query.count() + 1, ScanQuery.LARGEST_COUNT);
-        Supplier<Store.Listing> listings =
-                store.scan(database, query.cursor() << UNUSED_BITS, query.prefix(), pageSize, query.type() != null);
+        Supplier<Listings.Listing> pages = listings.scan(
+                plans.bucket(database), query.cursor() << UNUSED_BITS, query.prefix(), pageSize, query.type() != null);
         List<Bytes> keys = new ArrayList<>();
         Predicate<Bytes> matcher = query.keyMatcher();
         long nextCursor = query.cursor();
         while (nextCursor == query.cursor()) {
-            Store.Listing listing = listings.get();
+            Listings.Listing listing = pages.get();
             nextCursor = listing.nextHash().isPresent() ? listing.nextHash().getAsLong() >>> UNUSED_BITS : BEYOND_ALL;
-            for (Store.Listed listed : listing.keys()) {
+            for (Listings.Listed listed : listing.keys()) {
                 long cursor = listed.hash() >>> UNUSED_BITS;
                 boolean belongsHere = cursor < nextCursor || cursor == query.cursor();
                 if (belongsHere && matcher.test(listed.key()) && query.selectsValue(listed.stored())) {
@@ -101,40 +107,31 @@ public final class Scans {
         return new Page(keys, nextCursor == BEYOND_ALL ? 0 : nextCursor);
     }
 
-    private record Alone(Consumer<Caller> work) implements Job {
+    private record Alone(Consumer<Caller<Reply>> work) implements Job {
         @Override
         public int tasks() {
             return 1;
         }
 
         @Override
-        public @Nullable DatabaseKey key(int task) {
-            return null;
-        }
-
-        @Override
-        public void start(int task, Caller caller) {
+        public void start(int task, Caller<Reply> caller) {
             work.accept(caller);
         }
 
         @Override
-        public Reply answer(List<Outcome> outcomes) {
-            Refusal refusal = outcomes.get(0).refusal();
-            if (refusal != null) {
-                throw refusal;
-            }
-            return outcomes.get(0).replies().get(0);
+        public Reply answer(List<Outcome<Reply>> outcomes) {
+            return outcomes.get(0).answerOrThrow();
         }
     }
 
     /** Gathers the answer to one {@code KEYS}. It is the caller of the pages. */
-    private final class Collector implements Caller {
+    private final class Collector implements Caller<Reply> {
         private final int database;
-        private final Caller caller;
+        private final Caller<Reply> caller;
         private final List<Reply> found = new ArrayList<>();
         private long weightBytes;
 
-        Collector(int database, Caller caller) {
+        Collector(int database, Caller<Reply> caller) {
             this.database = database;
             this.caller = caller;
         }
@@ -144,7 +141,7 @@ public final class Scans {
                 page.keys().stream().map(Reply::of).forEach(this::add);
                 Refusal refusal = exceededLimit();
                 if (refusal != null) {
-                    ended(Outcome.of(refusal));
+                    ended(Outcome.refused(refusal));
                 } else if (page.nextCursor() == 0) {
                     ended(Outcome.of(new Reply.Array(found)));
                 } else {
@@ -159,7 +156,7 @@ public final class Scans {
         }
 
         @Override
-        public void ended(Outcome outcome) {
+        public void ended(Outcome<Reply> outcome) {
             collectedBytes -= weightBytes;
             caller.ended(outcome);
         }
@@ -171,12 +168,12 @@ public final class Scans {
         }
 
         private @Nullable Refusal exceededLimit() {
-            if (found.size() > MOST_KEYS || weightBytes > Unit.LARGEST_REPLY_BYTES) {
+            if (found.size() > MOST_KEYS || weightBytes > Steps.MAX_ANSWER_BYTES) {
                 return new Refusal(
                         Refusal.Kind.LIMIT,
                         "the answer to KEYS",
                         "KEYS has found at least " + found.size() + " keys of " + weightBytes
-                                + " bytes, and its limits are " + MOST_KEYS + " keys and " + Unit.LARGEST_REPLY_BYTES
+                                + " bytes, and its limits are " + MOST_KEYS + " keys and " + Steps.MAX_ANSWER_BYTES
                                 + " bytes; use SCAN");
             }
             if (collectedBytes > mostCollectedBytes) {
@@ -191,9 +188,9 @@ public final class Scans {
     }
 
     /** Deletes the keys of one page after the other, each by a unit of its own. It is the caller of these units and of the pages. */
-    private final class Flush implements Caller {
+    private final class Flush implements Caller<Reply> {
         private final int lastDatabase;
-        private final Caller caller;
+        private final Caller<Reply> caller;
         private final Deque<Bytes> keys = new ArrayDeque<>();
         private int database;
         private long nextCursor;
@@ -201,7 +198,7 @@ public final class Scans {
         private boolean changed;
         private @Nullable Refusal refusal;
 
-        Flush(int database, int lastDatabase, Caller caller) {
+        Flush(int database, int lastDatabase, Caller<Reply> caller) {
             this.database = database;
             this.lastDatabase = lastDatabase;
             this.caller = caller;
@@ -223,7 +220,7 @@ public final class Scans {
         }
 
         @Override
-        public void ended(Outcome outcome) {
+        public void ended(Outcome<Reply> outcome) {
             awaited--;
             changed |= outcome.changed();
             Refusal refused = outcome.refusal();
@@ -237,16 +234,14 @@ public final class Scans {
             while (refusal == null && awaited < DELETES_AT_ONCE && !keys.isEmpty()) {
                 Bytes key = keys.remove();
                 awaited++;
-                steps.submit(
-                        new DatabaseKey(database, key),
-                        Command.DEL.plan(List.of(Bytes.EMPTY, key)).parts(),
-                        this);
+                plans.jobOf(database, Command.DEL.plan(List.of(Bytes.EMPTY, key)), null)
+                        .start(0, this);
             }
             if (awaited > 0) {
                 return;
             }
             if (refusal != null) {
-                caller.ended(Outcome.of(changed ? Outcome.partly(refusal) : refusal));
+                caller.ended(Outcome.refused(changed ? DividedJob.partly(refusal) : refusal));
             } else if (nextCursor != 0) {
                 readPage(nextCursor);
             } else if (database < lastDatabase) {

@@ -1,5 +1,2 @@
-/**
- * Runs commands against the cluster (docs/internals/redis.md). A unit is a command, transaction or script on one key. Units wait in a queue for each key, and
- * a step reads the key, applies them in order, and writes the result by compare-and-set.
- */
+/** Makes units of commands, transactions and scripts for the steps of the module {@code gateway}, and runs scans (docs/internals/redis.md). */
 package dev.quorate.redis.steps;

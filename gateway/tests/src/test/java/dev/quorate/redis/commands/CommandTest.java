@@ -3,6 +3,9 @@ package dev.quorate.redis.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.gateway.refusals.Limits;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.redis.SingleKeyspace;
 import dev.quorate.redis.Wire;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
@@ -23,7 +26,7 @@ class CommandTest {
         Plan plan = Command.of(request).plan(request);
         Reply reply = plan.answer()
                 .apply(plan.parts().stream()
-                        .map(part -> part.operation().replyTo(draft))
+                        .map(part -> part.replyTo(new SingleKeyspace(draft)))
                         .toList());
         key = draft;
         return Wire.shown(reply);
@@ -56,7 +59,7 @@ class CommandTest {
 
     @Test
     void timeIsThatOfTheState() {
-        key = KeyState.withoutKey(1_234_567);
+        key = new KeyState(1, null, KeyState.NEVER, 1_234_567, 40);
         assertThat(run("TIME")).isEqualTo("[$1234, $567000]");
     }
 
@@ -177,20 +180,21 @@ class CommandTest {
         "ZADD k nx 1 a, ZADD with NX, ERR",
         "ZADD k INCR 1 a, ZADD with INCR, ERR",
         "zrange k 0 1 WITHSCORES byscore, ZRANGE with BYSCORE, ERR",
-        "ZRANGE k 0 1 REV, ZRANGE with REV, ERR",
-        "MSETNX a 1 b 2, MSETNX with several keys, CROSSSLOT"
+        "ZRANGE k 0 1 REV, ZRANGE with REV, ERR"
     })
     void otherOptionsAreRefusedByName(String command, String logged, String code) {
         List<Bytes> request = Wire.request(command);
         assertThatThrownBy(() -> Command.of(request).plan(request)).isInstanceOfSatisfying(Refusal.class, refusal -> {
-            assertThat(Wire.shown(refusal.reply())).startsWith("-" + code).endsWith("nothing was written");
+            assertThat(Wire.shown(RefusalReplies.of(refusal)))
+                    .startsWith("-" + code)
+                    .endsWith("nothing was written");
             assertThat(refusal.subject()).isEqualTo(logged);
         });
     }
 
     @Test
     void aLongPatternIsRefusedForAHashWithLongNames() {
-        key = KeyState.withoutKey(NOW);
+        key = new KeyState(1, null, KeyState.NEVER, NOW, Limits.MAX_RECORD_BYTES);
         run("HSET k " + "a".repeat(1 << 16) + " 1 b 2");
 
         assertThat(run("HSCAN k 0 MATCH b" + "*".repeat(1000))).isEqualTo("[$0, [$b, $2]]");
@@ -222,7 +226,7 @@ class CommandTest {
     })
     void otherCommandsAreRefusedByName(String command, String text, String logged) {
         assertThatThrownBy(() -> run(command)).isInstanceOfSatisfying(Refusal.class, refusal -> {
-            assertThat(Wire.shown(refusal.reply())).startsWith("-ERR " + text);
+            assertThat(Wire.shown(RefusalReplies.of(refusal))).startsWith("-ERR " + text);
             assertThat(refusal.subject()).isEqualTo(logged);
         });
     }

@@ -3,7 +3,7 @@ package dev.quorate.redis.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.redis.Allocations;
+import dev.quorate.gateway.Allocations;
 import dev.quorate.redis.protocol.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +13,8 @@ class GlobTest {
     @ParameterizedTest
     @CsvSource({
         "*, a, true",
+        "*, '', true",
+        "**, '', false",
         "a*, a, true",
         "a?, a, false",
         "*ab, aab, true",

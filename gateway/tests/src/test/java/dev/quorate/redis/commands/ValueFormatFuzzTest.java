@@ -1,6 +1,7 @@
 package dev.quorate.redis.commands;
 
 import dev.quorate.core.Fuzzing;
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package dev.quorate.redis.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;

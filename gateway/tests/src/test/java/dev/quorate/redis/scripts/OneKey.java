@@ -3,12 +3,15 @@ package dev.quorate.redis.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.quorate.gateway.refusals.Limits;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.redis.SingleKeyspace;
 import dev.quorate.redis.Wire;
 import dev.quorate.redis.commands.Command;
 import dev.quorate.redis.commands.CommandError;
 import dev.quorate.redis.commands.KeyState;
 import dev.quorate.redis.commands.Plan;
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.commands.RefusalReplies;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.util.List;
@@ -24,7 +27,7 @@ final class OneKey implements AutoCloseable {
     ScriptCommands scripts = new ScriptCommands();
 
     private final Workers worker;
-    private KeyState state = new KeyState(1, null, KeyState.NEVER, NOW_MILLIS, KeyState.LARGEST_RECORD_BYTES);
+    private KeyState state = new KeyState(1, null, KeyState.NEVER, NOW_MILLIS, Limits.MAX_RECORD_BYTES);
 
     OneKey() {
         this(UntimedLua::watchdog);
@@ -47,7 +50,7 @@ final class OneKey implements AutoCloseable {
     String refusal(String script, String... arguments) {
         Refusal refusal = catchThrowableOfType(Refusal.class, () -> evaluate(script, arguments));
         assertThat(refusal).as("the refusal of %.200s", script).isNotNull();
-        return Wire.shown(refusal.reply());
+        return Wire.shown(RefusalReplies.of(refusal));
     }
 
     String call(String... words) {
@@ -65,7 +68,7 @@ final class OneKey implements AutoCloseable {
             Plan plan = command.isPure() ? command.plan(request) : scripts.plan(command, request);
             KeyState draft = state.draft();
             List<Reply> replies = onWorker(() -> plan.parts().stream()
-                    .map(part -> part.operation().replyTo(draft))
+                    .map(part -> part.replyTo(new SingleKeyspace(draft)))
                     .toList());
             state = draft;
             return plan.answer().apply(replies);

@@ -3,7 +3,7 @@ package dev.quorate.redis.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.gateway.refusals.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

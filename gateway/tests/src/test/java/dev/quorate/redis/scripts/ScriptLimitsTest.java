@@ -3,7 +3,7 @@ package dev.quorate.redis.scripts;
 import static dev.quorate.redis.scripts.ScriptsTest.digest;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.redis.Allocations;
+import dev.quorate.gateway.Allocations;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.quorate.redis.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.Wire;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Protocol;
 import java.util.stream.Collectors;
@@ -74,15 +74,15 @@ class ScriptsTest {
     }
 
     @Test
-    void aScriptHasOnlyItsOneKeyAndThePureCommands() {
+    void aScriptHasOnlyItsDeclaredKeysAndThePureCommands() {
         assertThat(key.refusal("redis.pcall('get', 'other')")).startsWith("-CROSSSLOT");
         assertThat(key.refusal("pcall(redis.call, 'del', KEYS[1], 'other')")).startsWith("-CROSSSLOT");
         assertThat(key.refusal("redis.pcall('rpush', KEYS[1], 1)")).contains("unknown command 'rpush'");
         assertThat(key.refusal("redis.pcall('eval', 'return 1', 0)")).contains("EVAL in a script");
         assertThat(key.refusal("redis.pcall('flushall')")).contains("FLUSHALL in a script");
-        assertThatThrownBy(() -> key.call("EVAL", "return 1", "2", "k", "other"))
+        assertThatThrownBy(() -> key.call("EVAL", "redis.pcall('rename', 'k', 'third')", "2", "k", "other"))
                 .isInstanceOf(Refusal.class)
-                .hasMessageContaining("2 keys");
+                .hasMessageContaining("only the keys that it declares");
         assertThatThrownBy(() -> key.call("EVAL", "return redis.call('get', 'k')", "0"))
                 .isInstanceOf(Refusal.class);
     }

@@ -2,7 +2,9 @@ package dev.quorate.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.redis.HeldNetwork;
+import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.server.Capacity;
+import dev.quorate.gateway.server.ServerSettings;
 import dev.quorate.redis.Wire;
 import dev.quorate.redis.protocol.SizeLimit;
 import dev.quorate.redis.steps.Scans;
@@ -27,7 +29,9 @@ class BulkCallsTest {
 
     @Test
     void theFullHeapTakesATransactionThatDeletesTheLargestAnswerToKeys() {
-        SizeLimit limit = new SizeLimit(Capacity.ofHeap(384 * MIB).bulkBytes());
+        ServerSettings server =
+                new ServerSettings(TestGateway.ANY_PORT, null, gateway.deadline, null, Capacity.ofHeap(384 * MIB));
+        SizeLimit limit = new GatewaySettings(server, List.of(), true, null).sizeLimit();
         for (int keyBytes : List.of(1, 135, 136, 2048)) {
             String key = "k".repeat(keyBytes);
             long keys = Math.min(Scans.MOST_KEYS, 16 * MIB / (32 + keyBytes));
@@ -57,7 +61,7 @@ class BulkCallsTest {
         gateway.store.network = network;
         VirtualClient client = gateway.client().send("EXISTS " + words(20_000, n -> "k" + n));
         long heldBytes = gateway.requestBytes();
-        int units = network.held() + gateway.services.steps().waitingKeys();
+        int units = network.held() + gateway.services.resources().steps().waiting();
         network.open();
         gateway.pass(0);
 

@@ -2,7 +2,8 @@ package dev.quorate.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.redis.HeldNetwork;
+import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.server.Capacity;
 import dev.quorate.redis.RespClient;
 import dev.quorate.redis.protocol.SizeLimit;
 import java.io.IOException;
@@ -152,7 +153,7 @@ class GatewayLimitsTest {
         gateway.store.put("b", LARGE);
         RespClient client = gateway.client();
 
-        assertThat(client.call("MGET a b")).startsWith("-ERR the reply takes at least 2000064 bytes");
+        assertThat(client.call("MGET a b")).startsWith("-ERR the reply takes at least 2000096 bytes");
         client.send("MULTI", "GET a", "GETDEL a", "EXEC");
         assertThat(client.replies(4).get(3)).startsWith("-ERR outcome unknown: a key was written");
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.certificates.Authority;
+import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.server.ServerTls;
 import dev.quorate.redis.RespClient;
 import java.io.IOException;
 import java.time.Instant;
@@ -45,7 +47,7 @@ class GatewaySecurityTest {
         gateway.passwords.replace("next".getBytes(UTF_8));
         assertThat(gateway.client().call("AUTH former")).startsWith("-WRONGPASS");
         assertThat(client.call("PING")).isEqualTo("+PONG");
-        assertThat(String.join("\n", gateway.log))
+        assertThat(String.join("\n", gateway.log()))
                 .contains("no password", "a wrong password")
                 .doesNotContain("forme");
     }
@@ -77,7 +79,7 @@ class GatewaySecurityTest {
             RespClient plaintext = gateway.client();
             plaintext.send("AUTH secret");
             gateway.awaitMetric("refusals_total{kind=\"malformed\"}", count -> count > 0);
-            assertThat(gateway.log).isNotEmpty().allMatch(line -> line.contains("rediss://"));
+            assertThat(gateway.log()).isNotEmpty().allMatch(line -> line.contains("rediss://"));
 
             gateway.tls.replace(second.issueNode(List.of("127.0.0.1"), Instant.now()));
             try (RespClient later = trusting(second)) {
@@ -89,17 +91,31 @@ class GatewaySecurityTest {
     }
 
     @Test
-    void aHandshakeHasAsMuchTimeAsAuth() {
-        ServerTls tls = new ServerTls(Authority.create(Instant.now()).issueNode(List.of("127.0.0.1"), Instant.now()));
+    void aClientThatEndsItsSideOfTlsGetsAllItsReplies() throws Exception {
+        Authority authority = Authority.create(Instant.now());
+        gateway.tls = new ServerTls(authority.issueNode(List.of("127.0.0.1"), Instant.now()));
+        HeldNetwork network = new HeldNetwork(true);
+        gateway.store.network = network;
+        SSLSocket socket = socketTrusting(authority);
+        try (RespClient client = RespClient.of(socket)) {
+            client.send("SET a 1", "SET b 2");
+            socket.shutdownOutput();
+            gateway.awaitMetric("commands_total", count -> count == 2);
+            network.open();
 
-        assertThat(tls.newHandler().getHandshakeTimeoutMillis()).isEqualTo(30_000);
+            assertThat(client.replies(2)).containsOnly("+OK");
+            assertThat(client.isClosedByServer()).isTrue();
+        }
     }
 
     private RespClient trusting(Authority authority) throws Exception {
+        return RespClient.of(socketTrusting(authority));
+    }
+
+    private SSLSocket socketTrusting(Authority authority) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {authority.trustManager()}, null);
-        SSLSocket socket = (SSLSocket) context.getSocketFactory()
+        return (SSLSocket) context.getSocketFactory()
                 .createSocket("127.0.0.1", gateway.running().port());
-        return RespClient.of(socket);
     }
 }

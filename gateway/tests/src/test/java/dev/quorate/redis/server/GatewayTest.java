@@ -3,17 +3,20 @@ package dev.quorate.redis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.redis.HeldNetwork;
+import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.redis.RespClient;
 import dev.quorate.redis.Wire;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import dev.quorate.redis.scripts.Interpreter;
 import dev.quorate.redis.scripts.Script;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,20 +65,21 @@ class GatewayTest {
     }
 
     @Test
-    void severalKeysNeedTheSwitch() throws IOException {
+    void onlyTheCommandsOnAllKeysNeedTheSwitch() throws IOException {
         RespClient client = gateway.client();
-        for (String line : List.of(
-                "MSET a 1 b 2", "MGET a b", "DEL a b", "UNLINK a b", "EXISTS a b", "KEYS *", "FLUSHDB", "FLUSHALL")) {
+        for (String line : List.of("KEYS *", "FLUSHDB", "FLUSHALL")) {
             assertThat(client.call(line)).startsWith("-CROSSSLOT").contains("--independent-keys");
         }
-        client.send("MULTI", "SET a 1", "SET b 2", "EXEC");
-        assertThat(client.replies(4).get(3)).startsWith("-CROSSSLOT MULTI has 2 keys");
         assertThat(gateway.store.reads).hasValue(0);
+
+        client.send("MSET a 1 b 2", "MGET a b", "EXISTS a b", "UNLINK a b", "DEL a b");
+        assertThat(client.replies(5)).containsExactly("+OK", "[$1, $2]", ":2", ":2", ":0");
+        assertThat(gateway.metric("transactions_total")).isEqualTo(2);
 
         client.send("MULTI", "TIME", "MSET a 1 a 2", "EXISTS a a", "EXEC", "SCAN 0");
         assertThat(client.replies(5).get(4)).endsWith("+OK, :2]");
         assertThat(client.reply()).isEqualTo("[$0, [$a]]");
-        assertThat(gateway.metric("refusals_total{kind=\"several_keys\"}")).isEqualTo(9);
+        assertThat(gateway.metric("refusals_total{kind=\"several_keys\"}")).isEqualTo(3);
     }
 
     @ParameterizedTest
@@ -95,7 +99,7 @@ class GatewayTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"WATCH k", "SELECT 0", "SCAN 0", "GET"})
+    @ValueSource(strings = {"WATCH", "SELECT 0", "SCAN 0", "GET"})
     void aCommandThatCannotBeQueuedDiscardsTheTransaction(String line) throws IOException {
         RespClient client = gateway.client();
         client.send("MULTI", "SET k 1", line, "INCR k", "EXEC", "GET k");
@@ -123,7 +127,9 @@ class GatewayTest {
 
         assertThat(client.call("EVAL INCR,k;GET,other;GET,k 1 k")).startsWith("-CROSSSLOT");
         assertThat(client.call("EVAL INCR,k;RPUSH,k,1;GET,k 1 k")).startsWith("-ERR unknown command 'RPUSH'");
-        assertThat(client.call("EVAL INCR,k 2 k other")).startsWith("-CROSSSLOT");
+        assertThat(client.call("EVAL INCR,k;INCR,third 2 k other")).startsWith("-CROSSSLOT");
+        assertThat(client.call("EVAL RENAME,k,other;RENAME,other,k;MGET,k,other 2 k other"))
+                .isEqualTo("[$2, nil]");
         assertThat(client.call("EVAL INCR,k;HLEN,k 1 k")).startsWith("-WRONGTYPE");
         assertThat(client.call("GET k")).isEqualTo("$3");
     }
@@ -141,6 +147,34 @@ class GatewayTest {
         assertThat(browser.reply()).startsWith("-ERR Protocol error:");
         assertThat(browser.isClosedByServer()).isTrue();
         assertThat(gateway.store.get("k")).isEqualTo("1");
+    }
+
+    @Test
+    void aClientThatClosesItsSendingSideGetsAllItsCommandsRunAndAnswered() throws IOException {
+        HeldNetwork network = new HeldNetwork(true);
+        gateway.store.network = network;
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), gateway.running().port());
+        try (RespClient client = RespClient.of(socket)) {
+            client.send(
+                    IntStream.range(0, 100).mapToObj(n -> "SET k" + n + " v").toArray(String[]::new));
+            socket.shutdownOutput();
+            gateway.awaitMetric("commands_total", count -> count == 100);
+            network.open();
+
+            assertThat(client.replies(100)).containsOnly("+OK");
+            assertThat(client.isClosedByServer()).isTrue();
+        }
+        assertThat(gateway.store.size()).isEqualTo(100);
+    }
+
+    @Test
+    void aLogThatNobodyReadsStopsNoClient() throws IOException {
+        gateway.logReader = new CompletableFuture<>();
+
+        assertThat(gateway.client().call("XADD stream * field 1")).startsWith("-ERR unknown command");
+        assertThat(gateway.client().call("INCR k")).isEqualTo(":1");
+        assertThat(gateway.metric("log_lines_dropped_total")).isZero();
     }
 
     @Test
@@ -170,7 +204,7 @@ class GatewayTest {
 
         assertThat(client.replies(5)).allMatch(reply -> reply.startsWith("-ERR"));
         assertThat(client.reply()).isEqualTo("+PONG");
-        assertThat(gateway.log).isNotEmpty().allMatch(line -> line.endsWith(": no name of a command"));
+        assertThat(gateway.log()).isNotEmpty().allMatch(line -> line.endsWith(": no name of a command"));
     }
 
     @Test

@@ -3,6 +3,9 @@ package dev.quorate.redis.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.server.Capacity;
+import dev.quorate.gateway.server.Patience;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -15,12 +18,6 @@ class IgnoredRefusalsTest {
 
     @AutoClose
     private final VirtualGateway gateway = new VirtualGateway();
-
-    /** Sends the commands between the semicolons at once. */
-    private static String lastReply(VirtualClient client, String pipeline) {
-        String[] lines = pipeline.split(";", -1);
-        return client.send(lines).replies(lines.length).get(lines.length - 1);
-    }
 
     @ParameterizedTest
     @ValueSource(
@@ -37,13 +34,13 @@ class IgnoredRefusalsTest {
             })
     void aRefusedSelectLeavesNoDatabaseUntilAnotherSucceeds(String commands) {
         VirtualClient client = gateway.client();
-        assertThat(lastReply(client, "SET k session;select 7")).isEqualTo("-ERR DB index is out of range");
+        assertThat(client.lastReply("SET k session;select 7")).isEqualTo("-ERR DB index is out of range");
 
-        assertThat(lastReply(client, commands))
+        assertThat(client.lastReply(commands))
                 .startsWith("-ERR SELECT 7 was refused")
                 .contains("--bucket");
-        assertThat(lastReply(client, "PING")).isEqualTo("+PONG");
-        assertThat(lastReply(client, "SELECT 0;GET k")).isEqualTo("$session");
+        assertThat(client.lastReply("PING")).isEqualTo("+PONG");
+        assertThat(client.lastReply("SELECT 0;GET k")).isEqualTo("$session");
     }
 
     @ParameterizedTest
@@ -51,17 +48,17 @@ class IgnoredRefusalsTest {
     void thatHoldsAlsoIfTheDatabaseExists(String commands) {
         gateway.passwords = new Passwords("secret".getBytes(UTF_8));
 
-        assertThat(lastReply(gateway.client(), commands + ";FLUSHDB")).startsWith("-ERR SELECT 1 was refused");
+        assertThat(gateway.client().lastReply(commands + ";FLUSHDB")).startsWith("-ERR SELECT 1 was refused");
     }
 
     @Test
     void aRefusedWatchFailsTheNextTransactionOnly() {
         VirtualClient client = gateway.client();
-        assertThat(lastReply(client, "SET lock mine;WATCH lock;GET lock")).isEqualTo("$mine");
-        assertThat(lastReply(gateway.client(), "SET lock theirs")).isEqualTo("+OK");
+        assertThat(client.lastReply("SET lock mine;WATCH lock ;GET lock")).isEqualTo("$mine");
+        assertThat(gateway.client().lastReply("SET lock theirs")).isEqualTo("+OK");
 
-        assertThat(lastReply(client, "MULTI;DEL lock;EXEC")).startsWith(NO_WATCH);
-        assertThat(lastReply(client, "MULTI;GET lock;EXEC")).isEqualTo("[$theirs]");
+        assertThat(client.lastReply("MULTI;DEL lock;EXEC")).startsWith(NO_WATCH);
+        assertThat(client.lastReply("MULTI;GET lock;EXEC")).isEqualTo("[$theirs]");
     }
 
     @Test
@@ -69,15 +66,15 @@ class IgnoredRefusalsTest {
         gateway.capacity = new Capacity(10, 1 << 20, 128 << 20, 64 << 20);
         VirtualClient client = gateway.client();
         for (String keys : List.of(" k".repeat(20_000), " " + "k".repeat(5 << 20))) {
-            assertThat(lastReply(client, "WATCH" + keys)).contains("more than the limit");
-            assertThat(lastReply(client, "MULTI;DEL k;EXEC")).startsWith(NO_WATCH);
-            assertThat(lastReply(client, "MGET" + keys + ";MULTI;DEL k;EXEC")).isEqualTo("[:0]");
+            assertThat(client.lastReply("WATCH" + keys)).contains("more than the limit");
+            assertThat(client.lastReply("MULTI;DEL k;EXEC")).startsWith(NO_WATCH);
+            assertThat(client.lastReply("MGET" + keys + ";MULTI;DEL k;EXEC")).isEqualTo("[:0]");
         }
     }
 
     @Test
     void aClientThatExpectsInvalidationsGetsNothingToCache() {
-        assertThat(lastReply(gateway.client(), "CLIENT TRACKING ON OPTIN;CLIENT CACHING YES;GET k"))
+        assertThat(gateway.client().lastReply("CLIENT TRACKING ON OPTIN;CLIENT CACHING YES;GET k"))
                 .startsWith("-ERR CLIENT TRACKING was refused");
     }
 
@@ -90,6 +87,7 @@ class IgnoredRefusalsTest {
                 "SELECT 1;RESET",
                 "HELLO 3;RESET",
                 "MULTI;RESET",
+                "WATCH k;RESET",
                 "SELECT 7;RESET"
             })
     void aRefusalThatNoLaterReplyCouldMendEndsTheConnection(String commands) {
@@ -99,14 +97,14 @@ class IgnoredRefusalsTest {
         assertThat(client.replies(lines.length - 1)).last().asString().startsWith("-ERR unknown");
         gateway.pass(Patience.SECONDS);
         assertThat(client.isOpen()).isFalse();
-        assertThat(gateway.store.reads).hasValue(0);
+        assertThat(gateway.store.reads).hasValue(commands.startsWith("WATCH") ? 1 : 0);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "WATCH k;UNWATCH",
-                "WATCH k;MULTI;DISCARD",
+                "WATCH ;UNWATCH",
+                "WATCH ;MULTI;DISCARD",
                 "CLIENT TRACKING ON;CLIENT TRACKING OFF",
                 "SELECT -1",
                 "SELECT x",
@@ -118,6 +116,18 @@ class IgnoredRefusalsTest {
                 "HELLO 4"
             })
     void otherRefusalsLeaveTheConnectionUsable(String commands) {
-        assertThat(lastReply(gateway.client(), commands + ";MULTI;INCR k;EXEC")).isEqualTo("[:1]");
+        assertThat(gateway.client().lastReply(commands + ";MULTI;INCR k;EXEC")).isEqualTo("[:1]");
+    }
+
+    @Test
+    void whatClientsTryAtEachConnectIsRefusedWithoutAWarningOrACount() {
+        VirtualClient client = gateway.client();
+        client.send("client maint_notifications on moving-endpoint-type none", "CONFIG GET a");
+        gateway.pass(61);
+
+        assertThat(client.replies(2).get(0)).startsWith("-ERR unknown subcommand 'maint_notifications'");
+        assertThat(gateway.log).singleElement().asString().endsWith(": CONFIG");
+        assertThat(gateway.services.resources().refusals().total(Refusal.Kind.UNSUPPORTED))
+                .isOne();
     }
 }

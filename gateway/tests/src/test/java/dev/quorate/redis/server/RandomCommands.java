@@ -44,6 +44,11 @@ final class RandomCommands {
             "MSETNX key value",
             "MSETNX a value a value",
             "MSETNX a value a",
+            "MSETNX key value key value",
+            "RENAME key key",
+            "RENAME zset list",
+            "RENAMENX key key",
+            "RENAMENX list zset",
             "STRLEN key",
             "INCR key",
             "INCRBY key value",
@@ -123,6 +128,10 @@ final class RandomCommands {
             "MULTI",
             "EXEC",
             "DISCARD",
+            "WATCH key",
+            "WATCH key key",
+            "WATCH key zset list",
+            "UNWATCH",
             "SELECT database",
             "KEYS pattern",
             "KEYS pattern",
@@ -153,10 +162,14 @@ final class RandomCommands {
             "EVAL x 2 key",
             "EVAL x x");
 
+    /** If these leave a key as it was, Valkey and the gateway disagree on whether that counts for WATCH. */
+    private static final String WRITES_WITHOUT_A_CHANGE = "(LTRIM|ZADD|SET key value option).*";
+
     private final SplittableRandom random;
     private final long startSecond = System.currentTimeMillis() / 1000;
     private final List<Integer> unusedLives;
     private boolean inTransaction;
+    private boolean watches;
 
     RandomCommands(long seed) {
         random = new SplittableRandom(seed);
@@ -166,21 +179,34 @@ final class RandomCommands {
     }
 
     String next() {
-        String form = inTransaction
-                ? random.nextInt(5) == 0 ? any("EXEC", "EXEC", "EXEC", "DISCARD") : queueable()
-                : random.nextInt(6) == 0 ? any(OTHERS) : queueable();
+        String form = Stream.generate(this::nextForm)
+                .filter(next -> inTransaction || !watches || !next.matches(WRITES_WITHOUT_A_CHANGE))
+                .findFirst()
+                .orElseThrow();
+        boolean ends = inTransaction ? form.matches("EXEC|DISCARD") : form.equals("UNWATCH");
+        watches = form.startsWith("WATCH") || (watches && !ends);
         inTransaction = form.equals("MULTI") || (inTransaction && !form.equals("EXEC") && !form.equals("DISCARD"));
         return Stream.of(form.split(" ")).map(this::filled).collect(Collectors.joining(" "));
     }
 
-    /** A command that a script with the one key {@code k} may call. Its reply does not depend on the clock. */
+    private String nextForm() {
+        if (inTransaction) {
+            return random.nextInt(5) == 0 ? any("EXEC", "EXEC", "EXEC", "EXEC", "DISCARD", "UNWATCH") : queueable();
+        }
+        if (watches && random.nextInt(3) == 0) {
+            return "MULTI";
+        }
+        return random.nextInt(6) == 0 ? any(OTHERS) : queueable();
+    }
+
+    /** A command that a script with the keys {@code k} and {@code j} may call. Its reply does not depend on the clock. */
     String nextInScript() {
         return Stream.of(Stream.generate(this::queueable)
                         .filter(form -> !form.matches("(P?TTL|MSETNX a) .*"))
                         .findFirst()
                         .orElseThrow()
                         .split(" "))
-                .map(word -> word.matches("key|zset|list") ? "k" : filled(word))
+                .map(word -> word.matches("key|zset|list") ? any("k", "k", "j") : filled(word))
                 .collect(Collectors.joining(" "));
     }
 

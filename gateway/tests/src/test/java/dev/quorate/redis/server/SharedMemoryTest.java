@@ -2,7 +2,8 @@ package dev.quorate.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.redis.HeldNetwork;
+import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.server.Capacity;
 import dev.quorate.redis.protocol.SizeLimit;
 import java.util.Collections;
 import java.util.List;
@@ -48,7 +49,7 @@ class SharedMemoryTest {
     }
 
     @Test
-    void eachKeyOfACommandCountsWithItsTask() {
+    void eachKeyOfACommandCounts() {
         HeldNetwork network = new HeldNetwork(false);
         gateway.store.network = network;
         gateway.client()

@@ -2,6 +2,7 @@ package dev.quorate.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.gateway.server.Capacity;
 import dev.quorate.redis.RespClient;
 import dev.quorate.redis.protocol.SizeLimit;
 import java.io.BufferedReader;

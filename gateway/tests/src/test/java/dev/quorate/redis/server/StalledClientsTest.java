@@ -3,6 +3,8 @@ package dev.quorate.redis.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.server.Capacity;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +37,21 @@ class StalledClientsTest {
         assertThat(stalled).noneMatch(VirtualClient::isOpen);
         assertThat(stalled.get(0).reply())
                 .isEqualTo("-ERR Protocol error: the command was not complete after 30 seconds; nothing was written");
+    }
+
+    @Test
+    void theEndOfTheInputDropsOnlyWhatIsIncomplete() {
+        HeldNetwork network = new HeldNetwork(true);
+        gateway.store.network = network;
+        VirtualClient client =
+                gateway.client().send(Collections.nCopies(1500, "INCR k").toArray(String[]::new));
+        client.send("WATCH k", "MULTI", "DEL k").sendRaw(HALF_COMMAND).endInput();
+        network.open();
+        gateway.pass(0);
+
+        assertThat(client.replies()).hasSize(1503).endsWith(":1500", "+OK", "+OK", "+QUEUED");
+        assertThat(client.isOpen()).isFalse();
+        assertThat(gateway.store.get("k")).isEqualTo("1500");
     }
 
     @Test

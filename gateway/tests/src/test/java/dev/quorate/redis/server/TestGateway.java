@@ -3,8 +3,14 @@ package dev.quorate.redis.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.redis.HeldNetwork;
-import dev.quorate.redis.MemoryStore;
+import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.MemoryStore;
+import dev.quorate.gateway.server.Capacity;
+import dev.quorate.gateway.server.GatewayServer;
+import dev.quorate.gateway.server.Log;
+import dev.quorate.gateway.server.ServerSettings;
+import dev.quorate.gateway.server.ServerTls;
+import dev.quorate.redis.MemoryListings;
 import dev.quorate.redis.RespClient;
 import dev.quorate.redis.scripts.Interpreter;
 import dev.quorate.redis.scripts.UntimedLua;
@@ -17,6 +23,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -27,7 +34,9 @@ final class TestGateway implements AutoCloseable {
     static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     final MemoryStore store = new MemoryStore(System::currentTimeMillis);
-    final List<String> log = new CopyOnWriteArrayList<>();
+
+    /** Each line of the log waits for it. */
+    volatile CompletableFuture<Boolean> logReader = CompletableFuture.completedFuture(true);
 
     boolean independentKeys;
     Duration deadline = Patience.LIMIT;
@@ -37,16 +46,23 @@ final class TestGateway implements AutoCloseable {
     Supplier<Interpreter> interpreters = UntimedLua::open;
 
     private final List<RespClient> clients = new ArrayList<>();
-    private Gateway gateway;
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final Log log = new Log(line -> {
+        lines.add(line);
+        logReader.join();
+    });
+    private GatewayServer gateway;
 
     /** It starts at the first call, with the settings as they are then. */
-    Gateway running() throws IOException {
+    GatewayServer running() throws IOException {
         if (gateway == null) {
-            gateway = new Gateway(
-                    new GatewaySettings(ANY_PORT, ANY_PORT, independentKeys, deadline, passwords, tls, capacity),
+            ServerSettings server = new ServerSettings(ANY_PORT, ANY_PORT, deadline, tls, capacity);
+            gateway = Gateway.start(
+                    new GatewaySettings(server, MemoryListings.BUCKETS, independentKeys, passwords),
                     store,
+                    new MemoryListings(store),
                     interpreters,
-                    log::add);
+                    log);
         }
         return gateway;
     }
@@ -54,6 +70,14 @@ final class TestGateway implements AutoCloseable {
     RespClient client() throws IOException {
         clients.add(RespClient.at(running().port()));
         return clients.get(clients.size() - 1);
+    }
+
+    /** All lines so far. */
+    List<String> log() {
+        String marker = "marker " + lines.size();
+        log.accept(marker);
+        await().until(() -> lines.stream().anyMatch(line -> line.endsWith(marker)));
+        return lines.stream().filter(line -> !line.contains(" marker ")).toList();
     }
 
     String http(String path) throws IOException {
@@ -107,10 +131,12 @@ final class TestGateway implements AutoCloseable {
             held.open();
         }
         if (gateway != null) {
-            try (Gateway ending = gateway) {
+            try (GatewayServer ending = gateway) {
                 awaitIdle(ending.metricsPort());
             }
         }
+        logReader.complete(true);
+        log.close();
     }
 
     /** For a test that has stopped the gateway itself. */

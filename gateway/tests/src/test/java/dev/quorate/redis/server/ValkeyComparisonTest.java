@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,7 @@ class ValkeyComparisonTest {
     @ValueSource(ints = {2, 3})
     void repliesAreThoseOfValkey(int protocol, @TempDir Path folder) throws Exception {
         Set<Command> sent = new TreeSet<>();
+        AtomicInteger aborted = new AtomicInteger();
         try (Valkey valkey = new Valkey(folder);
                 TestGateway gateway = new TestGateway();
                 RespClient theirs = valkey.client()) {
@@ -46,6 +48,8 @@ class ValkeyComparisonTest {
                     assertThat(actual.get(i))
                             .as("the reply to the last of %s", lines.subList(Math.max(0, i - 8), i + 1))
                             .isEqualTo(expected.get(i));
+                    aborted.addAndGet(
+                            lines.get(i).equals("EXEC") && actual.get(i).matches("nil array|_") ? 1 : 0);
                 }
                 lines.forEach(line -> commandOf(line).ifPresent(sent::add));
             });
@@ -53,6 +57,7 @@ class ValkeyComparisonTest {
         if (Seeds.runsAllSeeds()) {
             // These name the server, end the connection, or need Lua.
             sent.addAll(List.of(Command.INFO, Command.QUIT, Command.EVALSHA, Command.SCRIPT_LOAD));
+            assertThat(aborted).as("transactions that a WATCH has stopped").hasPositiveValue();
             assertThat(sent).containsExactly(Command.values());
         }
     }
@@ -67,8 +72,8 @@ class ValkeyComparisonTest {
 
     /** As one pipeline, so that commands share steps. */
     private static List<String> replies(RespClient client, int protocol, List<String> lines) {
-        client.send("DISCARD", "HELLO " + protocol, "SELECT 0", "FLUSHALL");
-        assertThat(client.replies(4)).endsWith("+OK", "+OK");
+        client.send("DISCARD", "UNWATCH", "HELLO " + protocol, "SELECT 0", "FLUSHALL");
+        assertThat(client.replies(5)).endsWith("+OK", "+OK");
         client.send(lines.toArray(String[]::new));
         List<String> replies = new ArrayList<>();
         List<String> queued = new ArrayList<>();

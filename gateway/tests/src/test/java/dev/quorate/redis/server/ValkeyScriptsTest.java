@@ -132,7 +132,7 @@ class ValkeyScriptsTest {
             List<String> sent = new ArrayList<>();
             for (int i = 0; i < 300; i++) {
                 // Few commands replace a value of another type.
-                String line = i % 10 == 0 ? "DEL k" : random.nextInScript();
+                String line = i % 10 == 0 ? "DEL k j" : random.nextInScript();
                 sent.add(line);
                 assertThat(eval(ours, script, line.split(" ", -1)))
                         .as("the reply to the last of %s", sent.subList(i - i % 10, i + 1))
@@ -182,7 +182,7 @@ class ValkeyScriptsTest {
     }
 
     private static String eval(RespClient client, String script, String... arguments) {
-        client.sendRaw(Wire.encoded(Stream.concat(Stream.of("EVAL", script, "1", "k"), Stream.of(arguments))
+        client.sendRaw(Wire.encoded(Stream.concat(Stream.of("EVAL", script, "2", "k", "j"), Stream.of(arguments))
                 .map(Bytes::latin1)
                 .toList()));
         // Redis 7.2 names the script's digest in an error, and itself, and Valkey 9 does not.

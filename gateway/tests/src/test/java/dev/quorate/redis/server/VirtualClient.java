@@ -1,34 +1,20 @@
 package dev.quorate.redis.server;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import dev.quorate.gateway.VirtualLoop;
+import dev.quorate.gateway.VirtualSocket;
 import dev.quorate.redis.RespClient;
-import dev.quorate.redis.VirtualLoop;
 import dev.quorate.redis.Wire;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
-import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
-import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
+import dev.quorate.redis.protocol.Bytes;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A client and its socket on virtual time. The socket has no buffer, so the gateway keeps whatever the client has not read. */
-final class VirtualClient extends EmbeddedChannel implements DuplexChannel {
-    private final VirtualLoop loop;
-    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
-    private long readablePieces = Long.MAX_VALUE;
-
+/** A Redis client on a {@link VirtualSocket}. */
+final class VirtualClient extends VirtualSocket {
     VirtualClient(VirtualLoop loop) {
-        this.loop = loop;
+        super(loop);
     }
 
     /** In one write, as a pipeline. */
@@ -38,81 +24,33 @@ final class VirtualClient extends EmbeddedChannel implements DuplexChannel {
     }
 
     VirtualClient sendRaw(String bytes) {
-        writeInbound(Unpooled.wrappedBuffer(bytes.getBytes(ISO_8859_1)));
-        loop.runFor(Duration.ZERO);
+        transmit(Bytes.latin1(bytes).array());
         return this;
     }
 
-    /** Reads that many of the gateway's writes, now or when they come, and then no more. */
+    /** As {@link #readPieces}. */
     VirtualClient readOnly(long pieces) {
-        readablePieces = pieces;
-        flush();
-        loop.runFor(Duration.ZERO);
+        readPieces(pieces);
         return this;
+    }
+
+    /** Of those that were read since the last call. */
+    List<String> replies(int count) {
+        return new RespClient(new ByteArrayInputStream(takeReceived()), OutputStream.nullOutputStream()).replies(count);
     }
 
     /** All that were read since the last call. */
-    List<String> replies(int count) {
-        RespClient parser =
-                new RespClient(new ByteArrayInputStream(received.toByteArray()), OutputStream.nullOutputStream());
-        received.reset();
-        return parser.replies(count);
+    List<String> replies() {
+        return RespClient.parseAll(takeReceived());
+    }
+
+    /** Sends the commands between the semicolons at once. */
+    String lastReply(String pipeline) {
+        String[] lines = pipeline.split(";", -1);
+        return send(lines).replies(lines.length).get(lines.length - 1);
     }
 
     String reply() {
         return replies(1).get(0);
-    }
-
-    @Override
-    protected void doWrite(ChannelOutboundBuffer pieces) {
-        for (; readablePieces > 0 && pieces.current() != null; readablePieces--) {
-            received.writeBytes(ByteBufUtil.getBytes((ByteBuf) pieces.current()));
-            pieces.remove();
-        }
-    }
-
-    @Override
-    public ChannelFuture shutdownOutput() {
-        return newSucceededFuture();
-    }
-
-    @Override
-    public ChannelFuture shutdownOutput(ChannelPromise promise) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public boolean isOutputShutdown() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public ChannelFuture shutdownInput() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public ChannelFuture shutdownInput(ChannelPromise promise) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public boolean isInputShutdown() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public ChannelFuture shutdown() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public ChannelFuture shutdown(ChannelPromise promise) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public boolean isShutdown() {
-        throw new UnsupportedOperationException();
     }
 }

@@ -2,8 +2,14 @@ package dev.quorate.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.redis.MemoryStore;
-import dev.quorate.redis.VirtualLoop;
+import dev.quorate.gateway.MemoryStore;
+import dev.quorate.gateway.VirtualLoop;
+import dev.quorate.gateway.server.Capacity;
+import dev.quorate.gateway.server.Connections;
+import dev.quorate.gateway.server.Resources;
+import dev.quorate.gateway.server.ServerSettings;
+import dev.quorate.redis.MemoryListings;
+import dev.quorate.redis.commands.KeyState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,11 +17,12 @@ import java.util.SplittableRandom;
 
 /** The connections of a gateway on virtual time, over a {@link MemoryStore} and without scripts. */
 final class VirtualGateway implements AutoCloseable {
-    final VirtualLoop loop = new VirtualLoop();
-    final MemoryStore store = new MemoryStore(loop::wallMillis);
+    final VirtualLoop loop;
+    final MemoryStore store;
     final List<String> log = new ArrayList<>();
 
     Duration deadline = Duration.ofSeconds(2);
+    boolean independentKeys = true;
     Passwords passwords;
     Capacity capacity = Capacity.ofHeap(512 << 20);
 
@@ -25,12 +32,25 @@ final class VirtualGateway implements AutoCloseable {
     private Connections connections;
     private final List<VirtualClient> clients = new ArrayList<>();
 
+    VirtualGateway() {
+        loop = new VirtualLoop();
+        store = new MemoryStore(loop::wallMillis);
+    }
+
+    VirtualGateway(VirtualLoop loop, MemoryStore store) {
+        this.loop = loop;
+        this.store = store;
+    }
+
     VirtualClient client() {
         if (services == null) {
-            GatewaySettings settings =
-                    new GatewaySettings(TestGateway.ANY_PORT, null, true, deadline, passwords, null, capacity);
-            services = Services.of(settings, store, loop, loop, loop, new SplittableRandom(1), log::add);
-            connections = new Connections(services, () -> {});
+            ServerSettings server = new ServerSettings(TestGateway.ANY_PORT, null, deadline, null, capacity);
+            services = Services.of(
+                    new GatewaySettings(server, MemoryListings.BUCKETS, independentKeys, passwords),
+                    Resources.of(server, store, KeyState::of, loop, loop, new SplittableRandom(1), log::add),
+                    new MemoryListings(store),
+                    loop);
+            connections = new Connections(new Gateway(services, () -> {}), () -> {});
         }
         VirtualClient client = new VirtualClient(loop);
         connections.add(client);

@@ -2,19 +2,23 @@ package dev.quorate.redis.steps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.redis.MemoryStore;
-import dev.quorate.redis.VirtualLoop;
+import dev.quorate.gateway.MemoryStore;
+import dev.quorate.gateway.VirtualLoop;
+import dev.quorate.gateway.Waiter;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.steps.Outcome;
+import dev.quorate.gateway.store.Key;
+import dev.quorate.redis.MemoryListings;
 import dev.quorate.redis.Wire;
 import dev.quorate.redis.commands.Glob;
-import dev.quorate.redis.commands.Refusal;
 import dev.quorate.redis.commands.ScanQuery;
 import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
 import dev.quorate.sdk.QuorateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -27,11 +31,12 @@ class ScansTest {
 
     private final VirtualLoop loop = new VirtualLoop();
     private final MemoryStore store = new MemoryStore(loop::wallMillis);
-    private final Steps steps = new Steps(store, loop, loop, new SplittableRandom(1), DEADLINE, 64 << 20);
-    private final Scans scans = new Scans(store, steps, loop, loop);
+    private final MemoryListings listings = new MemoryListings(store);
+    private final Plans plans = Submitted.plansOver(store, loop, 64 << 20);
+    private final Scans scans = new Scans(listings, plans, loop, loop, 64 << 20);
 
     private String run(Job job) {
-        Submitted submitted = new Submitted(job, reply -> {});
+        Submitted submitted = new Submitted(job);
         loop.runFor(DEADLINE);
         return submitted.reply();
     }
@@ -64,7 +69,7 @@ class ScansTest {
         assertThat(pages("")).hasSize(10).flatMap(page -> page).containsExactlyInAnyOrderElementsOf(keys);
 
         // Four groups of 250, two of them with the highest bit.
-        store.hash = key -> {
+        listings.hash = key -> {
             long number = Long.parseLong(key.toString().substring(1));
             return number % 4 << 62 | number;
         };
@@ -74,7 +79,7 @@ class ScansTest {
     @Test
     void patternAndTypeSelectFromThePages() {
         fill(300);
-        run(new PlanJob(steps, 0, Submitted.plan("HSET k29h a 1")));
+        run(plans.jobOf(0, Submitted.plan("HSET k29h a 1"), null));
 
         assertThat(pages(" MATCH ?29[0h]")).hasSize(3).flatMap(page -> page).containsExactlyInAnyOrder("k290", "k29h");
         assertThat(pages(" TYPE hash COUNT 5000")).containsExactly(List.of("k29h"));
@@ -87,17 +92,17 @@ class ScansTest {
         assertThat(pages(" MATCH k29[01]"))
                 .singleElement()
                 .satisfies(page -> assertThat(page).containsExactlyInAnyOrder("k290", "k291"));
-        assertThat(store.scanned).hasValue(11);
+        assertThat(listings.scanned).hasValue(11);
         assertThat(run(scans.keys(0, new Glob(Bytes.utf8("k99*9"))))).isEqualTo("[$k999]");
-        assertThat(store.scanned).hasValue(22);
+        assertThat(listings.scanned).hasValue(22);
     }
 
     @Test
     void oneScanReadsOnePageEvenIfAllItsKeysHaveExpired() {
-        IntStream.range(0, 1000).forEach(n -> run(new PlanJob(steps, 0, Submitted.plan("SET e" + n + " 1 PX 1"))));
+        IntStream.range(0, 1000).forEach(n -> run(plans.jobOf(0, Submitted.plan("SET e" + n + " 1 PX 1"), null)));
 
         assertThat(run(scans.scan(0, ScanQuery.of(Wire.request("SCAN 0"))))).matches("\\[\\$[1-9]\\d+, \\[]]");
-        assertThat(store.scanned).hasValue(101);
+        assertThat(listings.scanned).hasValue(101);
         List<String> keys = fill(3);
         assertThat(pages("")).hasSize(11).flatMap(page -> page).containsExactlyInAnyOrderElementsOf(keys);
     }
@@ -110,7 +115,7 @@ class ScansTest {
                 .doesNotHaveDuplicates();
 
         // One page, so that the store sorts only once.
-        store.hash = key -> 1L;
+        listings.hash = key -> 1L;
         fill(100_001);
         assertThat(run(scans.keys(0, new Glob(Bytes.utf8("*")))))
                 .startsWith("-ERR")
@@ -121,21 +126,10 @@ class ScansTest {
     @Tag("full")
     void theAnswersThatKeysStillCollectsShareALimit() {
         IntStream.range(0, 2100).forEach(n -> store.put(n + "k".repeat(2000), ""));
-        List<Outcome> outcomes = new ArrayList<>();
-        Caller caller = new Caller() {
-            @Override
-            public boolean isGone() {
-                return false;
-            }
-
-            @Override
-            public void ended(Outcome outcome) {
-                outcomes.add(outcome);
-            }
-        };
+        List<Outcome<Reply>> outcomes = new ArrayList<>();
         Job keys = scans.keys(0, new Glob(Bytes.utf8("*")));
-        store.hash = key -> Long.parseLong(key.excerpt().replace("k", "")) << 32;
-        IntStream.range(0, 10).forEach(n -> keys.start(0, caller));
+        listings.hash = key -> Long.parseLong(key.excerpt().replace("k", "")) << 32;
+        IntStream.range(0, 10).forEach(n -> keys.start(0, new Waiter<>(outcomes::add)));
         loop.runFor(Duration.ofSeconds(1));
 
         assertThat(outcomes).hasSize(10);
@@ -144,7 +138,7 @@ class ScansTest {
                 .allMatch(refusal -> refusal.kind() == Refusal.Kind.BUSY);
 
         outcomes.clear();
-        IntStream.range(0, 7).forEach(n -> keys.start(0, caller));
+        IntStream.range(0, 7).forEach(n -> keys.start(0, new Waiter<>(outcomes::add)));
         loop.runFor(Duration.ofSeconds(1));
         assertThat(outcomes.stream().map(Outcome::refusal)).hasSize(7).containsOnlyNulls();
     }
@@ -152,7 +146,7 @@ class ScansTest {
     @Test
     void aFlushEmptiesOnlyItsDatabases() {
         fill(2500);
-        run(new PlanJob(steps, 1, Submitted.plan("SET other 1")));
+        run(plans.jobOf(1, Submitted.plan("SET other 1"), null));
 
         assertThat(run(scans.flush(0, 0))).isEqualTo("+OK");
         assertThat(store.size()).isOne();
@@ -165,7 +159,7 @@ class ScansTest {
         fill(500);
         store.network = new MemoryStore.Network() {
             @Override
-            public <T> CompletableFuture<T> carry(boolean isWrite, DatabaseKey key, Supplier<T> effect) {
+            public <T> CompletableFuture<T> carry(boolean isWrite, List<Key> keys, Supplier<T> effect) {
                 return store.size() < 400
                         ? CompletableFuture.failedFuture(
                                 QuorateException.of(QuorateException.Reason.OVERLOADED, "why", false))

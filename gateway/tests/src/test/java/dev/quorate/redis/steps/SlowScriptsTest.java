@@ -2,17 +2,18 @@ package dev.quorate.redis.steps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.redis.MemoryStore;
-import dev.quorate.redis.VirtualLoop;
-import dev.quorate.redis.commands.Operation;
+import dev.quorate.gateway.MemoryStore;
+import dev.quorate.gateway.VirtualLoop;
+import dev.quorate.gateway.store.Key;
+import dev.quorate.redis.commands.Keyspace;
 import dev.quorate.redis.commands.Plan;
-import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
 import dev.quorate.sdk.QuorateException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class SlowScriptsTest {
 
     private final VirtualLoop loop = new VirtualLoop();
     private final MemoryStore store = new MemoryStore(loop::wallMillis);
-    private final Steps steps = new Steps(store, loop, loop, new SplittableRandom(1), Duration.ofSeconds(2), 12 << 20);
+    private final Plans plans = Submitted.plansOver(store, loop, 12 << 20);
     private int runs;
 
     @Test
@@ -64,7 +65,7 @@ class SlowScriptsTest {
     void noScriptRunsAgainAfterAWriteThatHasUsedUpTheDeadline() {
         store.network = new MemoryStore.Network() {
             @Override
-            public <T> CompletableFuture<T> carry(boolean isWrite, DatabaseKey key, Supplier<T> effect) {
+            public <T> CompletableFuture<T> carry(boolean isWrite, List<Key> keys, Supplier<T> effect) {
                 if (!isWrite) {
                     return CompletableFuture.completedFuture(effect.get());
                 }
@@ -82,21 +83,23 @@ class SlowScriptsTest {
 
     /** @param key null for none */
     private Plan script(String key, String command) {
-        Operation call = Submitted.plan(command + " k").parts().get(0).operation();
-        Operation slow = state -> {
+        Plan.Part call = Submitted.plan(key == null ? "TIME" : command + " " + key)
+                .parts()
+                .get(0);
+        Function<Keyspace, Reply> slow = keyspace -> {
             runs++;
             loop.spend(SCRIPT_TIME);
-            return call.apply(state);
+            return call.apply(keyspace);
         };
-        return Plan.of(new Plan.Part(key == null ? null : Bytes.latin1(key), slow, true));
+        return Plan.of(new Plan.OnKeys(call.keys(), slow, true));
     }
 
-    private List<String> run(List<Plan> plans) {
-        List<Submitted> submitted = plans.stream()
-                .map(plan -> new Submitted(new PlanJob(steps, 0, plan), reply -> {}))
+    private List<String> run(List<Plan> all) {
+        List<Submitted> submitted = all.stream()
+                .map(plan -> new Submitted(plans.jobOf(0, plan, null)))
                 .toList();
         loop.runFor(Duration.ofHours(1));
-        assertThat(steps.running()).isZero();
+        assertThat(plans.steps().running()).isZero();
         return submitted.stream().map(Submitted::reply).toList();
     }
 }

@@ -2,16 +2,19 @@ package dev.quorate.redis.steps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.redis.HeldNetwork;
-import dev.quorate.redis.MemoryStore;
-import dev.quorate.redis.VirtualLoop;
+import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.MemoryStore;
+import dev.quorate.gateway.RefusingNetwork;
+import dev.quorate.gateway.VirtualLoop;
+import dev.quorate.gateway.steps.Steps;
+import dev.quorate.gateway.store.Key;
+import dev.quorate.redis.commands.KeyState;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -26,10 +29,20 @@ class StepsTest {
 
     private final VirtualLoop loop = new VirtualLoop();
     private final MemoryStore store = new MemoryStore(loop::wallMillis);
-    private final Steps steps = new Steps(store, loop, loop, new SplittableRandom(1), DEADLINE, 12 << 20);
+    private final Plans plans = Submitted.plansOver(store, loop, 12 << 20);
+    private final Steps<KeyState> steps = plans.steps();
 
     private Submitted submit(String line) {
-        return new Submitted(new PlanJob(steps, 0, Submitted.plan(line)), reply -> {});
+        return new Submitted(plans.jobOf(0, Submitted.plan(line), null));
+    }
+
+    /** As a call beyond the limits of a transaction. */
+    private Submitted submitDivided(String line) {
+        return new Submitted(plans.divided(MemoryStore.BUCKET, Submitted.plan(line)));
+    }
+
+    private String runDivided(String line) {
+        return repliesOf(List.of(submitDivided(line))).get(0);
     }
 
     /** As one pipeline. */
@@ -45,14 +58,7 @@ class StepsTest {
     }
 
     private void refuseWrites(String key, QuorateException failure) {
-        store.network = new MemoryStore.Network() {
-            @Override
-            public <T> CompletableFuture<T> carry(boolean isWrite, DatabaseKey of, Supplier<T> effect) {
-                return isWrite && of.name().toString().equals(key)
-                        ? CompletableFuture.failedFuture(failure)
-                        : CompletableFuture.completedFuture(effect.get());
-            }
-        };
+        store.network = RefusingNetwork.ofWrites(MemoryStore.key(key), failure);
     }
 
     @Test
@@ -93,19 +99,19 @@ class StepsTest {
         assertThat(open.reply()).isNull();
 
         store.put("k", "5");
-        closed.gone = true;
+        closed.disconnect();
         network.open();
 
         assertThat(repliesOf(List.of(open))).containsExactly(":6");
         assertThat(closed.reply()).isNotNull();
-        assertThat(steps.conflicts()).isOne();
+        assertThat(steps.counts().conflicts()).isOne();
     }
 
     @Test
     void endlessConflictsEndAtTheDeadline() {
         store.network = new MemoryStore.Network() {
             @Override
-            public <T> CompletableFuture<T> carry(boolean isWrite, DatabaseKey key, Supplier<T> effect) {
+            public <T> CompletableFuture<T> carry(boolean isWrite, List<Key> keys, Supplier<T> effect) {
                 store.put("k", "7");
                 return CompletableFuture.supplyAsync(effect, task -> loop.after(5_000_000, task));
             }
@@ -117,12 +123,7 @@ class StepsTest {
     }
 
     private void refuseReads(Reason reason) {
-        store.network = new MemoryStore.Network() {
-            @Override
-            public <T> CompletableFuture<T> carry(boolean isWrite, DatabaseKey key, Supplier<T> effect) {
-                return CompletableFuture.failedFuture(QuorateException.of(reason, "why", false));
-            }
-        };
+        store.network = new RefusingNetwork(QuorateException.of(reason, "why", false), (isWrite, keys) -> true);
     }
 
     @Test
@@ -134,7 +135,7 @@ class StepsTest {
         store.network = MemoryStore.Network.DIRECT;
 
         assertThat(repliesOf(waiting)).containsExactly("$1", ":2");
-        assertThat(steps.repeatedReads()).isPositive();
+        assertThat(steps.counts().repeatedReads()).isPositive();
     }
 
     @Test
@@ -145,7 +146,7 @@ class StepsTest {
 
         refuseReads(Reason.NOT_ENOUGH_REPLICAS_ALIVE);
         assertThat(run("GET k").get(0)).isEqualTo("-TRYAGAIN why [NOT_ENOUGH_REPLICAS_ALIVE]");
-        assertThat(steps.repeatedReads()).isBetween(7L, 14L);
+        assertThat(steps.counts().repeatedReads()).isBetween(7L, 14L);
     }
 
     @Test
@@ -158,7 +159,7 @@ class StepsTest {
         loop.runFor(DEADLINE.plusMillis(1));
         network.open();
 
-        assertThat(repliesOf(List.of(late)).get(0)).startsWith("-TRYAGAIN the command has waited 2001 ms");
+        assertThat(repliesOf(List.of(late)).get(0)).startsWith("-TRYAGAIN the request has waited 2001 ms");
         assertThat(store.size()).isZero();
     }
 
@@ -187,8 +188,8 @@ class StepsTest {
     void aCommandThatWroteOnlySomeKeysNeverSaysTryAgain() {
         refuseWrites("b", QuorateException.of(Reason.OVERLOADED, "why", false));
 
-        assertThat(run("MSET a 1 b 2").get(0)).startsWith("-ERR outcome unknown: the command was applied to only some");
-        assertThat(run("GET a; SET b 2").get(0)).startsWith("-TRYAGAIN");
+        assertThat(runDivided("MSET a 1 b 2")).startsWith("-ERR outcome unknown: the command was applied to only some");
+        assertThat(runDivided("GET a; SET b 2")).startsWith("-TRYAGAIN");
     }
 
     @Test
@@ -221,7 +222,7 @@ class StepsTest {
         lines.addAll(List.of("DEL k", "GET k"));
 
         assertThat(run(lines.toArray(String[]::new)).subList(17, 19)).containsExactly(":1", "nil");
-        assertThat(steps.started()).isEqualTo(2);
+        assertThat(steps.counts().started()).isEqualTo(2);
 
         store.put("k", "v".repeat(1_000_000));
         assertThat(run("GET k; ".repeat(17) + "DEL k").get(0)).contains("more than the limit of 16777216");
@@ -230,16 +231,16 @@ class StepsTest {
 
     @Test
     void largeValuesAfterSmallOnesStayWithinTheirMemory() {
-        run("MGET " + IntStream.range(0, 200).mapToObj(n -> "small" + n).collect(Collectors.joining(" ")));
+        runDivided("MGET " + IntStream.range(0, 200).mapToObj(n -> "small" + n).collect(Collectors.joining(" ")));
         List<String> keys = IntStream.range(0, 40).mapToObj(n -> "large" + n).toList();
         keys.forEach(key -> store.put(key, "v".repeat(1_000_000)));
         HeldNetwork network = new HeldNetwork(true);
         store.network = network;
-        Submitted delete = submit("DEL " + String.join(" ", keys));
+        Submitted delete = submitDivided("DEL " + String.join(" ", keys));
         loop.runFor(Duration.ofMillis(1));
 
         assertThat(network.held()).isEqualTo(4);
-        assertThat(steps.waitingKeys()).isEqualTo(36);
+        assertThat(steps.waiting()).isEqualTo(36);
         network.open();
         assertThat(repliesOf(List.of(delete))).containsExactly(":40");
     }

@@ -1,45 +1,45 @@
 package dev.quorate.redis.steps;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.quorate.gateway.MemoryStore;
+import dev.quorate.gateway.VirtualLoop;
+import dev.quorate.gateway.Waiter;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.steps.Steps;
+import dev.quorate.redis.MemoryListings;
 import dev.quorate.redis.Wire;
 import dev.quorate.redis.commands.Command;
+import dev.quorate.redis.commands.KeyState;
 import dev.quorate.redis.commands.Plan;
-import dev.quorate.redis.commands.Refusal;
+import dev.quorate.redis.commands.RefusalReplies;
 import dev.quorate.redis.protocol.Reply;
+import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A command or transaction that a test has given to the steps, with all its tasks at once. */
 final class Submitted {
     private final Job job;
-    private final Outcome[] outcomes;
+    private final List<Waiter<Reply>> tasks;
     private int ended;
     private String reply;
-    boolean gone;
 
-    Submitted(Job job, Consumer<String> answered) {
+    Submitted(Job job) {
         this.job = job;
-        this.outcomes = new Outcome[job.tasks()];
-        IntStream.range(0, job.tasks())
-                .forEach(task -> job.start(task, new Caller() {
-                    @Override
-                    public boolean isGone() {
-                        return gone;
-                    }
+        this.tasks = Stream.generate(() -> new Waiter<Reply>(outcome -> taskEnded()))
+                .limit(job.tasks())
+                .toList();
+        IntStream.range(0, job.tasks()).forEach(task -> job.start(task, tasks.get(task)));
+    }
 
-                    @Override
-                    public void ended(Outcome outcome) {
-                        assertThat(outcomes[task]).as("an earlier outcome").isNull();
-                        outcomes[task] = outcome;
-                        if (++ended == outcomes.length) {
-                            reply = Wire.shown(answer());
-                            answered.accept(reply);
-                        }
-                    }
-                }));
+    /** With independent keys, and a deadline of two seconds. */
+    static Plans plansOver(MemoryStore store, VirtualLoop loop, long valueBytes) {
+        return new Plans(
+                new Steps<>(
+                        store, KeyState::of, loop, loop, new SplittableRandom(1), Duration.ofSeconds(2), valueBytes),
+                MemoryListings.BUCKETS,
+                true);
     }
 
     /** Several commands, with semicolons between them, are a transaction. */
@@ -56,11 +56,18 @@ final class Submitted {
         return reply;
     }
 
-    private Reply answer() {
+    void disconnect() {
+        tasks.forEach(task -> task.gone = true);
+    }
+
+    private void taskEnded() {
+        if (++ended < tasks.size()) {
+            return;
+        }
         try {
-            return job.answer(List.of(outcomes));
+            reply = Wire.shown(job.answer(tasks.stream().map(Waiter::outcome).toList()));
         } catch (Refusal refusal) {
-            return refusal.reply();
+            reply = Wire.shown(RefusalReplies.of(refusal));
         }
     }
 }

@@ -1,0 +1,21 @@
+package dev.quorate.gateway.server;
+
+/**
+ * The limits that all connections share.
+ *
+ * @param requestBytes of requests that are not answered yet, including those that are still being read
+ * @param replyBytes of replies that are not sent yet
+ * @param valueBytes of the values that running steps have read
+ */
+public record Capacity(int connections, long requestBytes, long replyBytes, long valueBytes) {
+    private static final long MIB = 1 << 20;
+
+    /** The full limits need a heap of 384 MiB. The smallest still hold a request of 4 MiB with 10,000 arguments. */
+    public static Capacity ofHeap(long heapBytes) {
+        return new Capacity(
+                (int) Math.min(10_000, heapBytes / (32 << 10)),
+                Math.max(10 * MIB, Math.min(64 * MIB, heapBytes / 6)),
+                Math.min(128 * MIB, heapBytes / 3),
+                heapBytes / 6);
+    }
+}

@@ -1,0 +1,177 @@
+package dev.quorate.redis.steps;
+
+import dev.quorate.gateway.refusals.Limits;
+import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.server.Budget;
+import dev.quorate.gateway.steps.Caller;
+import dev.quorate.gateway.steps.Drafts;
+import dev.quorate.gateway.steps.Outcome;
+import dev.quorate.gateway.steps.Unit;
+import dev.quorate.gateway.store.Key;
+import dev.quorate.redis.commands.KeyState;
+import dev.quorate.redis.commands.Plan;
+import dev.quorate.redis.protocol.Bytes;
+import dev.quorate.redis.protocol.Reply;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The keys on which the next transaction of one connection depends, with the versions that {@code WATCH} has read. Confined to the loop, except that a worker
+ * may ask {@link #holds} once all its {@code WATCH} commands have ended.
+ */
+public final class Watch {
+    /** What a watched key takes on the heap beside its name. */
+    private static final int KEY_BYTES = 256;
+
+    /** A watch may always hold this much, so that others' large commands cannot stop small transactions. */
+    private static final int SMALL_BYTES = 8 << 10;
+
+    private final Plans plans;
+    private final Budget budget;
+    private final Map<Key, WatchedKey> watched = new LinkedHashMap<>();
+    private long nameBytes;
+
+    /** @param budget counts its memory until {@link #end} */
+    public Watch(Plans plans, Budget budget) {
+        this.plans = plans;
+        this.budget = budget;
+    }
+
+    /**
+     * The job of one {@code WATCH}. A key that is watched already keeps its version.
+     *
+     * @throws Refusal if the keys exceed a limit; none of them is added then
+     */
+    public Job add(int database, List<Bytes> names) {
+        names.forEach(Plan::requireKey);
+        List<Key> keys = names.stream()
+                .distinct()
+                .map(name -> new Key(plans.bucket(database), name.array()))
+                .toList();
+        List<Key> added = keys.stream().filter(key -> !watched.containsKey(key)).toList();
+        long addedNameBytes = added.stream().mapToLong(key -> key.name().length).sum();
+        Refusal excess = Limits.excessOfKeys(watched.size() + added.size(), nameBytes + addedNameBytes);
+        if (excess != null) {
+            throw excess;
+        }
+        take(addedNameBytes + (long) KEY_BYTES * added.size());
+        nameBytes += addedNameBytes;
+        added.forEach(
+                key -> watched.put(key, new WatchedKey(key, plans.sightings().watch(key))));
+        return new Reads(keys.stream().map(watched::get).toList());
+    }
+
+    /** Gives its memory back. */
+    public void end() {
+        watched.keySet().forEach(plans.sightings()::unwatch);
+        budget.release(heldBytes());
+        watched.clear();
+        nameBytes = 0;
+    }
+
+    Set<Key> keys() {
+        return watched.keySet();
+    }
+
+    /** Whether no key has changed or expired since its {@code WATCH}. */
+    boolean holds(Drafts<KeyState> drafts) {
+        return watched.values().stream().allMatch(each -> each.isUnchanged(drafts));
+    }
+
+    private long heldBytes() {
+        return nameBytes + (long) KEY_BYTES * watched.size();
+    }
+
+    private void take(long bytes) {
+        if (heldBytes() + bytes > SMALL_BYTES && !budget.hasRoom(bytes)) {
+            throw new Refusal(
+                    Refusal.Kind.BUSY,
+                    "memory for watched keys",
+                    "commands and watched keys hold " + budget.usedBytes() + " of the gateway's " + budget.limitBytes()
+                            + " bytes for commands; nothing was written");
+        }
+        budget.take(bytes);
+    }
+
+    /** It is the unit that reads its version. That passes the queue, since a key has no version while earlier units of a step have changed it. */
+    private static final class WatchedKey implements Unit<KeyState, Reply> {
+        private final Key key;
+        private final AtomicLong sightings;
+        private long version = Drafts.UNWRITTEN;
+        private long sightingsBefore;
+
+        WatchedKey(Key key, AtomicLong sightings) {
+            this.key = key;
+            this.sightings = sightings;
+        }
+
+        void beforeRead() {
+            if (version == Drafts.UNWRITTEN) {
+                sightingsBefore = sightings.get();
+            }
+        }
+
+        boolean isUnchanged(Drafts<KeyState> drafts) {
+            if (version == Drafts.UNWRITTEN) {
+                throw new Refusal(
+                        Refusal.Kind.UNAVAILABLE,
+                        "EXEC after a failed WATCH",
+                        "the transaction depends on a WATCH that has failed; nothing was written");
+            }
+            return drafts.version(key) == version && (version > 0 || sightings.get() == sightingsBefore);
+        }
+
+        @Override
+        public Set<Key> keys() {
+            return Set.of(key);
+        }
+
+        @Override
+        public boolean passesQueues() {
+            return true;
+        }
+
+        /** The only read of a step that writes nothing is final, so this may keep its result. */
+        @Override
+        public Reply apply(Drafts<KeyState> drafts) {
+            if (version == Drafts.UNWRITTEN) {
+                version = drafts.version(key);
+            }
+            return Reply.OK;
+        }
+
+        @Override
+        public long weightBytes(Reply reply) {
+            return reply.weightBytes();
+        }
+    }
+
+    /** It names no keys, so the connection's later commands wait for it, whichever keys they read. */
+    private final class Reads implements Job {
+        private final List<WatchedKey> keys;
+
+        Reads(List<WatchedKey> keys) {
+            this.keys = keys;
+        }
+
+        @Override
+        public int tasks() {
+            return keys.size();
+        }
+
+        @Override
+        public void start(int task, Caller<Reply> caller) {
+            keys.get(task).beforeRead();
+            plans.steps().submit(keys.get(task), caller);
+        }
+
+        @Override
+        public Reply answer(List<Outcome<Reply>> outcomes) {
+            outcomes.forEach(Outcome::answerOrThrow);
+            return Reply.OK;
+        }
+    }
+}
