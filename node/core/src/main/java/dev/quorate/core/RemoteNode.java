@@ -28,9 +28,9 @@ final class RemoteNode implements NodeServices, BootSource, PeerCalls.Verdicts {
             SortedMap<NodeId, Long> rings,
             SortedMap<NodeId, String> unusable,
             long oldestRingInUse,
-            boolean forgetful) {
+            boolean forgetful, boolean unrecordedLoss) {
         static final MemberFacts UNKNOWN =
-                new MemberFacts(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, true);
+                new MemberFacts(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, true, true);
     }
 
     private final NodeServices whole;
@@ -95,6 +95,11 @@ final class RemoteNode implements NodeServices, BootSource, PeerCalls.Verdicts {
     @Override
     public boolean mayHaveForgottenReports() {
         return facts.forgetful();
+    }
+
+    @Override
+    public boolean hasUnrecordedLoss() {
+        return facts.unrecordedLoss();
     }
 
     @Override

@@ -350,7 +350,7 @@ public final class WholeNode implements NodeServices {
             }
         }
         RemoteNode.MemberFacts facts =
-                new RemoteNode.MemberFacts(rings, unusable, oldestRingInUse(), mayHaveForgottenReports());
+                new RemoteNode.MemberFacts(rings, unusable, oldestRingInUse(), mayHaveForgottenReports(), hasUnrecordedLoss());
         if (!facts.equals(published)) {
             published = facts;
             remotes.forEach((loop, remote) -> loops.send(loop, () -> remote.learn(facts)));
@@ -399,6 +399,11 @@ public final class WholeNode implements NodeServices {
     @Override
     public boolean mayHaveForgottenReports() {
         return topology.isForgetful();
+    }
+
+    @Override
+    public boolean hasUnrecordedLoss() {
+        return topology.hasUnrecordedLoss();
     }
 
     @Override

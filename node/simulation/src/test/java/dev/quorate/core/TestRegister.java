@@ -33,6 +33,11 @@ abstract class TestRegister implements NodeServices {
     }
 
     @Override
+    public boolean hasUnrecordedLoss() {
+        return false;
+    }
+
+    @Override
     public boolean mayHaveForgottenReports() {
         return false;
     }

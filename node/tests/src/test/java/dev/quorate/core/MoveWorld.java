@@ -652,6 +652,11 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
             }
 
             @Override
+            public boolean hasUnrecordedLoss() {
+                return false;
+            }
+
+            @Override
             public boolean mayHaveForgottenReports() {
                 return forgetful && admitsLostDisks;
             }

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.BuildProgress;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Index;
@@ -282,17 +283,49 @@ class IndexBuildTest {
     void aLostDiskRebuildsTheIndexOfABucketWithOneReplica() {
         IndexStory.Site site = new IndexStory.Site().founders(4);
         site.n = 1;
+        site.loops = 2;
         IndexStory story = site.with(BY_CITY);
         List<String> keys = story.fill(20, in("Oslo"));
         int holder = story.owners(story.entryOf(KEY, in("Oslo"))).get(0);
         int former = story.index("by-city").id();
 
+        story.refuse(message -> message.request() instanceof PeerRequest.PrepareRing);
+
         story.cluster.kill(holder);
         story.cluster.wipe(holder);
+        // The second start finds the ring on the disk.
+        for (int start = 0; start < 2; start++) {
+            story.cluster.revive(holder);
+            story.pass(15_000);
+            assertThat(story.page(holder, query(BY_CITY, "Oslo"))).isInstanceOf(Result.Failed.class);
+            story.cluster.kill(holder);
+        }
         story.cluster.revive(holder);
+        story.heal();
 
         story.runUntil(() -> story.index("by-city").id() != former);
         assertThat(story.index("by-city").isReady()).isFalse();
+        assertCompleteAgain(story, keys);
+    }
+
+    @Test
+    @Tag("full")
+    void anOlderCopyRebuildsAnIndexThatItsRingLacks() {
+        IndexStory.Site site = new IndexStory.Site().founders(4);
+        site.n = 1;
+        IndexStory story = site.with();
+        List<String> keys = story.fill(20, in("Oslo"));
+        story.refuse(message -> message.request() instanceof PeerRequest.RecallVotes
+                || message.request() instanceof PeerRequest.ReadAccepted);
+        story.cluster.onAny(process -> process.core().whole().topology().distrustVotes());
+        story.create(BY_CITY);
+        story.pass(5_000);
+        int former = story.index("by-city").id();
+
+        story.heal();
+        story.pass(30_000);
+
+        assertThat(story.index("by-city").id()).isNotEqualTo(former);
         assertCompleteAgain(story, keys);
     }
 

@@ -42,6 +42,9 @@ class IndexMistakesTest {
         IX9_A_LATE_BUILDER_FINISHES_BY_NAME(() -> builds().aLateBuilderCannotFinishAnIndexThatWasRebuilt()),
         IX10_THE_HOLD_LETS_ENTRIES_PASS(() -> writes().aSnapshotFailsNoWriteAndRestoresACompleteIndex()),
         IX11_A_LOSS_REBUILDS_NOTHING(() -> builds().anUnsafeReplacementRebuildsTheIndex()),
+        IX11_A_RESTART_FORGETS_THE_LOSS(() -> builds().aLostDiskRebuildsTheIndexOfABucketWithOneReplica()),
+        IX11_A_WIPED_OWNER_LISTS_ENTRIES(() -> builds().aLostDiskRebuildsTheIndexOfABucketWithOneReplica()),
+        IX11_AN_OLDER_COPY_JUDGES_BY_ITS_OWN_RING(() -> builds().anOlderCopyRebuildsAnIndexThatItsRingLacks()),
         IX12_AN_ENTRY_THAT_LIVES_AGAIN_IS_NOT_LISTED(() -> new IndexClientsTest().aKeyMovesWithItsField()),
         IX12_AN_UNLISTED_ENTRY_COUNTS_AS_DELETED(() -> writes().anEntryThatOneOwnerLacksIsFound());
 

@@ -35,6 +35,9 @@ public interface NodeServices {
     /** Whether this node, before it lost its disk, may have made a report that it does not know any more. */
     boolean mayHaveForgottenReports();
 
+    /** Whether this node may lack entries of indexes with N=1, which the ring of this shard has not replaced yet. */
+    boolean hasUnrecordedLoss();
+
     /** A renewal completes when all shards mint dots with the new number. */
     BootSource boots();
 

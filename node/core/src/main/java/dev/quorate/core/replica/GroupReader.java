@@ -1,5 +1,6 @@
 package dev.quorate.core.replica;
 
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
@@ -35,10 +36,16 @@ final class GroupReader {
 
     /** Why this replica could miss keys of the group now; null if it has them all (queries.md Q4). */
     PeerReply.@Nullable Refusal refusal(long rowEpoch) {
-        if (local.keyspace().bucketOf(group) == null || !local.node().time().isKnown()) {
+        Bucket bucket = local.keyspace().bucketOf(group);
+        if (bucket == null || !local.node().time().isKnown() || hasLostEntries(bucket)) {
             return PeerReply.Refusal.NOT_READY;
         }
         return ScanPages.refusal(local, group.bucketId(), HashRange.ofGroup(groupHash), rowEpoch);
+    }
+
+    /** The keys that they listed may have survived on other nodes (indexes.md IX11). */
+    private boolean hasLostEntries(Bucket bucket) {
+        return bucket.n() == 1 && local.keyspace().isIndexEntry(group) && local.whole().hasUnrecordedLoss();
     }
 
     Key keyOf(Bytes sortKey) {

@@ -16,12 +16,9 @@ import java.util.function.Predicate;
  * expire, since no log names those keys (changes.md X12), and their indexes are rebuilt (indexes.md IX11). Confined to the event loop.
  */
 final class LossChanges {
-    private static final Duration RETRY = Duration.ofSeconds(1);
-
     private final NodeContext node;
     private final RingKeeper keeper;
     private final Proposer proposer;
-    private boolean reporting;
 
     LossChanges(NodeContext node, RingKeeper keeper, Proposer proposer) {
         this.node = node;
@@ -38,36 +35,6 @@ final class LossChanges {
                 .toList());
     }
 
-    /** Call when the stored ring is loaded. A founder that goes from the ring of its file straight to one with feeds or indexes has lost its disk (rules.md U8). */
-    void watchForLostDisk() {
-        node.ring().onChange((before, now) -> {
-            if (before.version().isFirst() && before.awaitsFirstUpgrade()) {
-                diskLost();
-            }
-        });
-    }
-
-    /** This node lacks records that it had. It repeats the change of the ring until that is committed. */
-    void diskLost() {
-        if (!reporting && isConcerned(LossChanges::losesKeysWithOneDisk, LossChanges::losesKeysWithOneDisk)) {
-            reporting = true;
-            node.timers().after(Duration.ZERO, this::report);
-        }
-    }
-
-    private static boolean losesKeysWithOneDisk(Bucket bucket) {
-        return bucket.n() == 1;
-    }
-
-    private void report() {
-        record(LossChanges::losesKeysWithOneDisk, RingHousekeeper.COMMIT_TIMEOUT, outcome -> {
-            reporting = !(outcome instanceof ChangeOutcome.Committed);
-            if (reporting) {
-                node.timers().after(RETRY, this::report);
-            }
-        });
-    }
-
     /** Needs no voters if none of these buckets has a feed or an index. */
     void record(Predicate<Bucket> hasLostKeys, Duration timeout, Consumer<ChangeOutcome> done) {
         restart(hasLostKeys, hasLostKeys, timeout, done);
@@ -80,7 +47,7 @@ final class LossChanges {
 
     private void restart(
             Predicate<Bucket> ofFeeds, Predicate<Bucket> ofIndexes, Duration timeout, Consumer<ChangeOutcome> done) {
-        if (!isConcerned(ofFeeds, ofIndexes)) {
+        if (!isConcerned(keeper.state().buckets(), ofFeeds, ofIndexes)) {
             done.accept(new ChangeOutcome.Committed(keeper.state()));
             return;
         }
@@ -114,8 +81,7 @@ final class LossChanges {
         };
     }
 
-    private boolean isConcerned(Predicate<Bucket> ofFeeds, Predicate<Bucket> ofIndexes) {
-        BucketCatalog catalog = keeper.state().buckets();
+    static boolean isConcerned(BucketCatalog catalog, Predicate<Bucket> ofFeeds, Predicate<Bucket> ofIndexes) {
         return catalog.buckets().stream()
                         .anyMatch(ofFeeds.and(bucket -> bucket.feed().isOn()))
                 || !IndexChanges.idsIn(catalog, ofIndexes).isEmpty();

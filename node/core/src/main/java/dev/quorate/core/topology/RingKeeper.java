@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import java.util.function.BiConsumer;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -86,6 +87,7 @@ final class RingKeeper {
     private final List<Consumer<RingVersion>> oldCopyListeners = new ArrayList<>();
     private final FreshDisk fresh;
     private IntConsumer onLevelTooLow = level -> {};
+    private BiConsumer<RingState, WriteBatch> beforeStoring = (state, batch) -> {};
     private Disk disk = Disk.LOADING;
     private boolean storing;
     private @Nullable RingState next;
@@ -167,6 +169,11 @@ final class RingKeeper {
 
     void onOldCopy(Consumer<RingVersion> listener) {
         oldCopyListeners.add(listener);
+    }
+
+    /** The listener may add to the batch that stores a later ring. */
+    void beforeStoring(BiConsumer<RingState, WriteBatch> listener) {
+        beforeStoring = listener;
     }
 
     void onLevelTooLow(IntConsumer listener) {
@@ -274,6 +281,7 @@ final class RingKeeper {
         }
         next = null;
         WriteBatch batch = storing(committed);
+        beforeStoring.accept(committed, batch);
         Watched.whenComplete(context.storage().commit(batch), context.loop(), (durable, failure) -> {
             // After a failed sync the process ends; until then this node keeps its present ring.
             if (failure == null) {

@@ -51,6 +51,7 @@ public final class Topology {
     private final List<Bucket> configured;
     private final BucketChanges bucketChanges;
     private final LossChanges lossChanges;
+    private final DiskLoss diskLoss;
     private @Nullable VoteRecall recall;
     private boolean loaded;
 
@@ -61,6 +62,7 @@ public final class Topology {
         this.acceptor = new Acceptor(context.ring(), context.storage(), context.loop(), context.metrics());
         this.proposer = new Proposer(context, keeper, acceptor, buckets);
         this.lossChanges = new LossChanges(context, keeper, proposer);
+        this.diskLoss = new DiskLoss(context, keeper, acceptor, lossChanges);
         this.planner = new Planner(buckets);
         this.configured = List.copyOf(buckets);
         this.bucketChanges = new BucketChanges(configured, () -> nowSeconds(context));
@@ -78,9 +80,8 @@ public final class Topology {
      */
     public CompletionStage<Void> load() {
         boolean mayHaveVoted = mayHaveVotedWithAnotherDisk(keeper.state());
-        return keeper.load().thenCompose(done -> acceptor.load(mayHaveVoted)).thenRun(() -> {
+        return keeper.load().thenCompose(done -> acceptor.load(mayHaveVoted)).thenCompose(done -> diskLoss.load()).thenRun(() -> {
             loaded = true;
-            lossChanges.watchForLostDisk();
             if (acceptor.isForgetful()) {
                 recallVotes();
             }
@@ -89,11 +90,16 @@ public final class Topology {
 
     /** The disk is an older copy: this node abstains until it has recalled its votes from the other voters (rules.md A22), and records the loss for buckets with N=1. */
     public void distrustVotes() {
-        lossChanges.diskLost();
+        diskLoss.foundOldCopy();
         if (!acceptor.isForgetful()) {
             acceptor.markOutdated();
             recallVotes();
         }
+    }
+
+    /** Whether this node has lost records of buckets with N=1, and their feeds and indexes have not begun again yet. */
+    public boolean hasUnrecordedLoss() {
+        return diskLoss.isUnrecorded();
     }
 
     private void recallVotes() {
