@@ -612,15 +612,16 @@ public final class Coordinator {
             if (get.forLineage() && registers.serves(get.key())) {
                 registers.lineageHere(get.key(), hash, timeout, answer);
             } else {
-                read(
-                        get.command(),
-                        hash,
-                        timeout,
-                        dated.ofRead(
-                                registers.serves(get.key()),
-                                result -> answer.accept(new PeerReply.ForwardedGet(result.match(
-                                        whole -> Result.of(gate.fitting(get.key(), whole)),
-                                        Result::<GetAnswer>failed)))));
+                boolean linearizable = registers.serves(get.key());
+                Consumer<Result<GetAnswer>> done = dated.ofRead(
+                        linearizable,
+                        result -> answer.accept(new PeerReply.ForwardedGet(result.match(
+                                whole -> Result.of(gate.fitting(get.key(), whole)), Result::<GetAnswer>failed))));
+                if (get.mayPassOn() && linearizable) {
+                    registers.get(get.command(), hash, timeout, done);
+                } else {
+                    read(get.command(), hash, timeout, done);
+                }
             }
         } else if (request instanceof PeerRequest.ForwardWrite write) {
             if (!ownsOrRefuses(write, hash, answer)) {

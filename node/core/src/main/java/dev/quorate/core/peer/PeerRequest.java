@@ -394,8 +394,13 @@ public sealed interface PeerRequest {
      * Coordinate this read: the sender does not own the key, or is too slow.
      *
      * @param forLineage whether the sender wants the lineage of a linearizable key instead of its value
+     * @param mayPassOn whether the owner treats it like a get of its own client. Only the loops of one node ask that of each other
      */
-    record ForwardGet(GetCommand command, long rowEpoch, boolean forLineage) implements Keyed {
+    record ForwardGet(GetCommand command, long rowEpoch, boolean forLineage, boolean mayPassOn) implements Keyed {
+        public ForwardGet(GetCommand command, long rowEpoch, boolean forLineage) {
+            this(command, rowEpoch, forLineage, false);
+        }
+
         public ForwardGet(GetCommand command, long rowEpoch) {
             this(command, rowEpoch, false);
         }

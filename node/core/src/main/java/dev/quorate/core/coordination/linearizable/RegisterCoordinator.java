@@ -112,12 +112,25 @@ public final class RegisterCoordinator {
     /** As {@link #getForScan}, for keys that are seldom in doubt. So an owner first tries the read itself, which saves a hop. */
     public void getForIndex(Key key, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
         KeyHash hash = local.keyspace().hash(key);
+        List<NodeId> owners = local.ownership().owners(key, hash);
+        GetCommand command = new GetCommand(key, owners.size() / 2 + 1, 0, Mode.STRICT);
         if (local.range().contains(hash)) {
-            int majority = local.ownership().owners(key, hash).size() / 2 + 1;
-            get(new GetCommand(key, majority, 0, Mode.STRICT), hash, timeout, done);
-        } else {
-            getForScan(key, own, timeout, done);
+            get(command, hash, timeout, done);
+            return;
         }
+        if (!owners.contains(node.self())) {
+            getForScan(key, own, timeout, done);
+            return;
+        }
+        long deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        forwarder.tryAtOwnShard(command, own, timeout, result -> {
+            // That shard may drain, be overloaded or have lost the slot, while the other owners answer.
+            if (result instanceof Result.Failed<GetAnswer> && node.clock().nanos() < deadlineNanos) {
+                getForScan(key, own, node.timeUntil(deadlineNanos), done);
+            } else {
+                done.accept(result);
+            }
+        });
     }
 
     public void write(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {

@@ -91,7 +91,15 @@ public final class Forwarder {
 
     /** Has this node coordinate a read of a scan or a query, whose key may belong to another of its shards. */
     public void getAtOwnShard(GetCommand command, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
-        PeerRequest request = new PeerRequest.ForwardGet(command, PeerRequest.Keyed.ANY_ROW);
+        askOwnShard(new PeerRequest.ForwardGet(command, PeerRequest.Keyed.ANY_ROW), own, timeout, done);
+    }
+
+    /** The same, but that shard passes a linearizable key that is in doubt on to its first owner. */
+    public void tryAtOwnShard(GetCommand command, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        askOwnShard(new PeerRequest.ForwardGet(command, PeerRequest.Keyed.ANY_ROW, false, true), own, timeout, done);
+    }
+
+    private void askOwnShard(PeerRequest request, OwnNode own, Duration timeout, Consumer<Result<GetAnswer>> done) {
         node.ask(
                 node.self(),
                 own,
