@@ -9,6 +9,7 @@ import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
 import dev.quorate.proto.admin.v1.PutUserRequest;
 import dev.quorate.proto.admin.v1.Right;
+import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
@@ -121,7 +122,7 @@ public final class WarmUpClient implements AutoCloseable {
                 .getTopology(GetTopologyRequest.getDefaultInstance());
     }
 
-    /** From here on, a third of the operations go to buckets of the other types than siblings. */
+    /** From here on, a third of the operations go to buckets of the other types than siblings, and some scan those. */
     public void useAllTypes() {
         allTypes = true;
     }
@@ -129,6 +130,9 @@ public final class WarmUpClient implements AutoCloseable {
     /** Sends a few operations, waits for their outcomes, and returns how many succeeded. */
     public int exchange() throws InterruptedException {
         try {
+            if (allTypes && oneIn(32)) {
+                return scan();
+            }
             return oneIn(16) ? unary() : batch(1 + random.nextInt(oneIn(32) ? 64 : 6));
         } catch (StatusException | TimeoutException failed) {
             // The node restarts, or does not know the user yet.
@@ -146,6 +150,13 @@ public final class WarmUpClient implements AutoCloseable {
         contexts.put(key, timed.get(get(key)).getContext());
         timed.put(put(key));
         return 2;
+    }
+
+    private int scan() throws StatusException {
+        String bucket = bucketOf(OTHER_TYPES.get(random.nextInt(OTHER_TYPES.size())));
+        kv.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .scan(ScanRequest.newBuilder().setBucket(bucket).build());
+        return 1;
     }
 
     private int batch(int size) throws StatusException, TimeoutException, InterruptedException {
