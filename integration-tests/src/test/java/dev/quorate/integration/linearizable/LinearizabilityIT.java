@@ -147,6 +147,9 @@ final class LinearizabilityIT {
         System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
         boolean large = Integer.getInteger("index.keys") != null;
         try (Cluster prepared = Cluster.prepare(folder, large ? planOfProcesses() : plan())) {
+            if (large) {
+                prepared.nodes().forEach(node -> node.launchedBy("env", "_JAVA_OPTIONS=-XX:TieredStopAtLevel=4"));
+            }
             start(prepared);
             cluster.createBucket(IndexWriters.BUCKET, "--type", "linearizable", BY_TOWN.option());
             try (QuorateClient patient = cluster.client();
