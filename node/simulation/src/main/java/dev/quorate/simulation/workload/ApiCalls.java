@@ -61,16 +61,18 @@ public final class ApiCalls {
         String place = bucket + "/" + key + " in " + cluster;
         unanswered.add(place);
         ClientGet get = getOf(bucket, key, null);
-        // Clocks that disagree make a node doubt its time also at rest, and the SDKs then ask another one (clocks.md
-        // Z6).
-        List<SimProcess> sure = cluster.serving().stream()
-                .filter(process ->
-                        !process.anyShard(shard -> shard.replica().node().time().isBehind()))
-                .toList();
-        call(sure.isEmpty() ? cluster.serving() : sure, router -> router.get(get, TIMEOUT), answer -> {
+        call(sureOfTheirTime(cluster), router -> router.get(get, TIMEOUT), answer -> {
             unanswered.remove(place);
             then.accept(answer);
         });
+    }
+
+    /** Clocks that disagree make a node doubt its time also at rest, and the SDKs then ask another one (clocks.md Z6). */
+    static List<SimProcess> sureOfTheirTime(SimCluster cluster) {
+        List<SimProcess> sure = cluster.serving().stream()
+                .filter(process -> !process.anyShard(shard -> shard.replica().node().time().isBehind()))
+                .toList();
+        return sure.isEmpty() ? cluster.serving() : sure;
     }
 
     public void awaitReadsAtRest(Findings findings) {
@@ -143,8 +145,7 @@ public final class ApiCalls {
         call(cluster.serving(), operation, then);
     }
 
-    private <A> void call(
-            List<SimProcess> serving, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
+    <A> void call(List<SimProcess> serving, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
         countOperation();
         if (serving.isEmpty()) {
             return;

@@ -10,6 +10,7 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.simulation.check.Violation;
 import dev.quorate.simulation.workload.QueriedKey.PageCall;
 import dev.quorate.simulation.world.SimCluster;
+import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +119,8 @@ final class QueryingClient {
                     none,
                     none,
                     false);
-            stage.calls().call(cluster, router -> router.query(query, ApiCalls.TIMEOUT), page -> {
+            List<SimProcess> nodes = atRest ? ApiCalls.sureOfTheirTime(cluster) : cluster.serving();
+            stage.calls().call(nodes, router -> router.query(query, ApiCalls.TIMEOUT), page -> {
                 if (call == calls) {
                     calls++;
                     take(begun, after, page);
