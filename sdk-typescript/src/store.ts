@@ -259,6 +259,7 @@ export class Store implements SharedWriter {
       requestId: Buffer.from(randomUUID()),
       attempt: 1,
       callAgeMillis: 0,
+      backfill: false,
       returnSiblings: false,
     };
   }

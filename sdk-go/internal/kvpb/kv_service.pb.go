@@ -117,6 +117,7 @@ type WriteOptions struct {
 	ExpireTime     *timestamppb.Timestamp `protobuf:"bytes,13,opt,name=expire_time,json=expireTime,proto3" json:"expire_time,omitempty"`
 	Window         *AttemptWindow         `protobuf:"bytes,14,opt,name=window,proto3" json:"window,omitempty"`
 	CallAgeMillis  uint32                 `protobuf:"varint,15,opt,name=call_age_millis,json=callAgeMillis,proto3" json:"call_age_millis,omitempty"`
+	Backfill       bool                   `protobuf:"varint,16,opt,name=backfill,proto3" json:"backfill,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -254,6 +255,13 @@ func (x *WriteOptions) GetCallAgeMillis() uint32 {
 		return x.CallAgeMillis
 	}
 	return 0
+}
+
+func (x *WriteOptions) GetBackfill() bool {
+	if x != nil {
+		return x.Backfill
+	}
+	return false
 }
 
 type AttemptWindow struct {
@@ -3962,7 +3970,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x04mode\x18\x04 \x01(\x0e2\x16.quorate.sdkgo.v1.ModeR\x04mode\x12'\n" +
 	"\x0fblocking_repair\x18\x05 \x01(\bR\x0eblockingRepairB\x04\n" +
 	"\x02_rB\x05\n" +
-	"\x03_pr\"\x83\x05\n" +
+	"\x03_pr\"\x9f\x05\n" +
 	"\fWriteOptions\x12?\n" +
 	"\vconsistency\x18\x01 \x01(\x0e2\x1d.quorate.sdkgo.v1.ConsistencyR\vconsistency\x12\x11\n" +
 	"\x01w\x18\x02 \x01(\rH\x00R\x01w\x88\x01\x01\x12\x13\n" +
@@ -3983,7 +3991,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\vexpire_time\x18\r \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"expireTime\x127\n" +
 	"\x06window\x18\x0e \x01(\v2\x1f.quorate.sdkgo.v1.AttemptWindowR\x06window\x12&\n" +
-	"\x0fcall_age_millis\x18\x0f \x01(\rR\rcallAgeMillisB\x04\n" +
+	"\x0fcall_age_millis\x18\x0f \x01(\rR\rcallAgeMillis\x12\x1a\n" +
+	"\bbackfill\x18\x10 \x01(\bR\bbackfillB\x04\n" +
 	"\x02_wB\x05\n" +
 	"\x03_pw\"U\n" +
 	"\rAttemptWindow\x12!\n" +

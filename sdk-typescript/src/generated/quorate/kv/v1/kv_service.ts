@@ -32,6 +32,7 @@ export interface WriteOptions {
   expireTime?: Timestamp | undefined;
   window?: AttemptWindow | undefined;
   callAgeMillis: number;
+  backfill: boolean;
 }
 
 export interface AttemptWindow {
@@ -417,6 +418,7 @@ function createBaseWriteOptions(): WriteOptions {
     expireTime: undefined,
     window: undefined,
     callAgeMillis: 0,
+    backfill: false,
   };
 }
 
@@ -466,6 +468,9 @@ export const WriteOptions: MessageFns<WriteOptions> = {
     }
     if (message.callAgeMillis !== 0) {
       writer.uint32(120).uint32(message.callAgeMillis);
+    }
+    if (message.backfill !== false) {
+      writer.uint32(128).bool(message.backfill);
     }
     return writer;
   },
@@ -601,6 +606,14 @@ export const WriteOptions: MessageFns<WriteOptions> = {
             }
 
             message.callAgeMillis = reader.uint32();
+            continue;
+          }
+          case 16: {
+            if (tag !== 128) {
+              break;
+            }
+
+            message.backfill = reader.bool();
             continue;
           }
         }

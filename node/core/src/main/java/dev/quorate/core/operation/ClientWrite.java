@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param mutation null for a put or delete
  * @param window null if the client gave none
  * @param callAgeMillis since the call's first attempt that may have been applied was sent; 0 if the client gave none
+ * @param backfill whether the put needs an absent key, and loses against every concurrent write
  */
 public record ClientWrite(
         String bucket,
@@ -40,11 +41,12 @@ public record ClientWrite(
         @Nullable Mutation mutation,
         @Nullable FixedExpiry fixedExpiry,
         @Nullable AttemptWindow window,
-        int callAgeMillis) {
+        int callAgeMillis,
+        boolean backfill) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
 
-    /** Without a call age. */
+    /** Without a call age, and no backfill. */
     public ClientWrite(
             String bucket,
             Bytes key,
@@ -83,7 +85,8 @@ public record ClientWrite(
                 mutation,
                 fixedExpiry,
                 window,
-                0);
+                0,
+                false);
     }
 
     /** Without a window. */
@@ -214,7 +217,8 @@ public record ClientWrite(
                 mutation,
                 fixedExpiry,
                 window,
-                callAgeMillis);
+                callAgeMillis,
+                backfill);
     }
 
     /** The same key and options, with a mutation in place of the value. */
@@ -238,7 +242,8 @@ public record ClientWrite(
                 change,
                 fixedExpiry,
                 window,
-                callAgeMillis);
+                callAgeMillis,
+                backfill);
     }
 
     public ClientWrite within(@Nullable AttemptWindow times) {
@@ -261,10 +266,19 @@ public record ClientWrite(
                 mutation,
                 fixedExpiry,
                 times,
-                callAgeMillis);
+                callAgeMillis,
+                backfill);
     }
 
     public ClientWrite withCallAge(int millis) {
+        return with(millis, backfill);
+    }
+
+    public ClientWrite asBackfill() {
+        return with(callAgeMillis, true);
+    }
+
+    private ClientWrite with(int ageMillis, boolean isBackfill) {
         return new ClientWrite(
                 bucket,
                 key,
@@ -284,7 +298,8 @@ public record ClientWrite(
                 mutation,
                 fixedExpiry,
                 window,
-                millis);
+                ageMillis,
+                isBackfill);
     }
 
     /** The size of the value or mutation. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param level from which {@code w} was computed, and is computed again if the replicas are raised; null if the client gave a number
  * @param window null unless the client gave one, and the bucket has the type latest or set
  * @param callAgeMillis since the call's first attempt that may have been applied was sent; 0 for a first attempt, below level 12, and if it is not known
+ * @param backfill whether the put needs an absent key, and loses against every concurrent write; it is then strict, with a majority as W
  */
 public record WriteCommand(
         Key key,
@@ -50,8 +51,9 @@ public record WriteCommand(
         @Nullable Mutation mutation,
         @Nullable Consistency level,
         @Nullable AttemptWindow window,
-        int callAgeMillis) {
-    /** Without a call age. */
+        int callAgeMillis,
+        boolean backfill) {
+    /** Without a call age, and no backfill. */
     public WriteCommand(
             Key key,
             Sibling.Content kind,
@@ -96,7 +98,8 @@ public record WriteCommand(
                 mutation,
                 level,
                 window,
-                0);
+                0,
+                false);
     }
 
     public WriteCommand withW(int required) {
@@ -143,7 +146,8 @@ public record WriteCommand(
                 mutation,
                 level,
                 window,
-                ageMillis);
+                ageMillis,
+                backfill);
     }
 
     /** The size of the value or mutation. */

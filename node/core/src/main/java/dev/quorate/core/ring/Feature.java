@@ -29,7 +29,9 @@ public enum Feature {
     /** A transaction may have conditions on values, keep an expiry, and have more than 128 keys. */
     TRANSACTION_OPTIONS(12),
     /** The keys that a transaction only checks or reads are read twice, and locked only if they meet a writer. */
-    CHECKS_WITHOUT_LOCKS(12);
+    CHECKS_WITHOUT_LOCKS(12),
+    /** A put of a latest value or a counter may be a backfill, which loses against every concurrent write. */
+    BACKFILLS(12);
 
     /** The lowest level at which this release runs, which is the highest of the previous release. */
     public static final int OLDEST_LEVEL = 11;

@@ -21,10 +21,22 @@ public final class LatestRules {
         return byTime != 0 ? byTime > 0 : a.dot().compareTo(b.dot()) > 0;
     }
 
-    /** The time of a write. It is computed for the key, because the hybrid clock ignores times that are far ahead (rules.md T2). */
+    /**
+     * The time of a write. It is computed for the key, because the hybrid clock ignores times that are far ahead (rules.md T2). It leaves
+     * one time free, so that it also beats a backfill that follows the same delete (T6).
+     */
     public long timeOfWrite(@Nullable StoredRecord held, CausalContext seen, long hybridNow) {
+        return Math.max(hybridNow, 2 + Math.max(seen.highest(CLOCK), timeIn(held)));
+    }
+
+    /** The time of a backfill: {@code hybridPast}, or the first one that beats the delete or the expired value in the record (rules.md T6). */
+    public long timeOfBackfill(@Nullable StoredRecord held, long hybridPast) {
+        return Math.max(hybridPast, 1 + timeIn(held));
+    }
+
+    private static long timeIn(@Nullable StoredRecord held) {
         Sibling present = held == null ? null : held.object().orderedByTime();
-        return Math.max(hybridNow, 1 + Math.max(seen.highest(CLOCK), present == null ? 0 : present.hybridTime()));
+        return present == null ? 0 : present.hybridTime();
     }
 
     /** When a record may be collected. Before its own time, a leftover copy would beat the key's next value (rules.md T4). */

@@ -6,6 +6,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientAnswer;
@@ -199,6 +200,11 @@ public final class ClientGate {
         if (write.ifCurrent() && (seen == null || write.ifAbsent())) {
             throw invalid("if_current", "it needs the context of a read, and cannot be combined with if_absent");
         }
+        Mode usual = write.backfill() ? Mode.STRICT : bucket.writeMode();
+        Mode mode = write.mode() == null ? usual : write.mode();
+        if (write.backfill()) {
+            checkBackfill(mode == Mode.STRICT && !localQuorum && 2 * w > n);
+        }
         ExpiryChecks.CheckedExpiry expiry = expiries.of(write, bucket);
         Sibling.Content kind = value == null ? Sibling.Content.TOMBSTONE : Sibling.Content.VALUE;
         Bytes stored = value == null ? Bytes.EMPTY : value;
@@ -221,7 +227,7 @@ public final class ClientGate {
                 write.returnSiblings(),
                 write.requestId(),
                 Math.max(1, write.attempt()),
-                write.mode() == null ? bucket.writeMode() : write.mode(),
+                mode,
                 localQuorum,
                 write.ifCurrent(),
                 expiry.expireAfterSeconds(),
@@ -232,7 +238,22 @@ public final class ClientGate {
                 write.mutation(),
                 write.w().isEmpty() ? write.consistency() : null,
                 window(write, bucket),
-                callAgeMillis(write));
+                callAgeMillis(write),
+                write.backfill());
+    }
+
+    /** Only the answers of a majority show that the key is absent (rules.md T6). */
+    private void checkBackfill(boolean strictMajority) throws RefusedException {
+        if (!local.node().ring().state().allows(Feature.BACKFILLS)) {
+            throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
+                    .with(
+                            "cause",
+                            "A backfill needs level " + Feature.BACKFILLS.level()
+                                    + ". Nothing was written: upgrade all nodes, and run 'kvctl cluster upgrade'"));
+        }
+        if (!strictMajority) {
+            throw invalid("backfill", "it needs a majority of all owners as w, and the mode strict");
+        }
     }
 
     private int callAgeMillis(ClientWrite write) {

@@ -33,6 +33,12 @@ public final class TypeChecks {
         }
         Mutation mutation = write.mutation();
         Bytes value = write.value();
+        if (write.backfill() && type != BucketType.LATEST && type != BucketType.COUNTER) {
+            throw wrongType(bucket, "a backfill", "latest or counter");
+        }
+        if (write.backfill() && (value == null || mutation != null)) {
+            throw ClientGate.invalid("backfill", "only a put can be one");
+        }
         if (mutation instanceof Mutation.SetUpdate update) {
             checkSetUpdate(bucket, update);
         } else if (mutation != null) {

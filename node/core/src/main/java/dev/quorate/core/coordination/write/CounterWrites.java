@@ -5,7 +5,6 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.WriteCommand;
-import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.Metrics;
@@ -34,6 +33,7 @@ final class CounterWrites implements WriteSemantics {
     private final LocalReplica local;
     private final VersionRules versions;
     private final DotMint mint;
+    private final Backfills backfills;
     private final Metrics.Counter sharesOpened;
     private final Metrics.Counter countersFull;
     private final Metrics.Counter unknownRetries;
@@ -42,6 +42,7 @@ final class CounterWrites implements WriteSemantics {
         this.local = local;
         this.versions = local.versions();
         this.mint = mint;
+        this.backfills = new Backfills(local);
         Metrics metrics = local.node().metrics();
         this.sharesOpened = metrics.counter("counters_shares_opened_total", "Shares opened in counters");
         this.countersFull =
@@ -76,6 +77,16 @@ final class CounterWrites implements WriteSemantics {
     @Override
     public boolean readsFirst(WriteCommand command) {
         return command.mutation() == null;
+    }
+
+    @Override
+    public @Nullable Failure refuses(
+            WriteCommand command,
+            StoredRecord held,
+            CausalContext effective,
+            CausalContext alsoSuperseded,
+            int owners) {
+        return backfills.objectionTo(command, held);
     }
 
     @Override
@@ -130,11 +141,12 @@ final class CounterWrites implements WriteSemantics {
         return Failure.of(Failure.Kind.REQUEST_INVALID).with("field", "amount").with("cause", cause);
     }
 
-    /** {@code held} includes what the owners had, so the base beats every one that they had acknowledged (rules.md N10). */
+    /** {@code held} includes what the owners had, so the base beats every one that they had acknowledged (rules.md N10). A backfill finds no increment that counts, and so deletes none. */
     private void writeBase(
             WriteCommand command, @Nullable StoredRecord held, CausalContext seen, int expirySeconds, Outcome outcome) {
-        long time =
-                versions.latest().timeOfWrite(held, seen, local.hybridClock().next());
+        long time = command.backfill()
+                ? backfills.timeOf(held, outcome.beganMillis())
+                : versions.latest().timeOfWrite(held, seen, local.hybridClock().next());
         Dot dot = mint.mint();
         CounterBase base = command.isDelete()
                 ? CounterBase.empty(time, dot)
@@ -144,7 +156,7 @@ final class CounterWrites implements WriteSemantics {
                         held,
                         command.key(),
                         base,
-                        Lifetimes.secondsOfHybridTime(time),
+                        backfills.writtenSeconds(command, time),
                         local.lifetimes().droppableSeconds(held));
         outcome.built(
                 record,

@@ -58,6 +58,8 @@ final class WriteAttempt implements WriteSemantics.Outcome {
     private final WriteFanOut fanOut;
     // Null unless the write is offered.
     private final @Nullable OfferedWrite offered;
+    // 0 unless the write is a backfill.
+    private final long beganMillis;
 
     private WritePhase phase = WritePhase.NEW;
     private DeadlineWheel.Handle timer;
@@ -99,6 +101,7 @@ final class WriteAttempt implements WriteSemantics.Outcome {
         this.replication = new WriteReplication(coordinator, this, terms);
         this.fanOut = replication.fanOut();
         this.offered = terms.offered() ? new OfferedWrite(coordinator, this, terms, fanOut) : null;
+        this.beganMillis = command.backfill() ? node.clock().wallMillis() : 0;
         this.timer = node.timers().after(timeout, this::expire);
     }
 
@@ -256,6 +259,10 @@ final class WriteAttempt implements WriteSemantics.Outcome {
     }
 
     private @Nullable Failure refuseEarly() {
+        if (command.backfill() && !terms.ring().allows(Feature.BACKFILLS)) {
+            // Another node has forwarded it. Under this ring, the write might read no majority.
+            return Failure.of(Failure.Kind.NODE_STARTING).with("cause", "it does not have the present ring yet");
+        }
         List<NodeId> counting = terms.counting();
         int alive = 0;
         for (int position = 0; position < counting.size(); position++) {
@@ -410,6 +417,11 @@ final class WriteAttempt implements WriteSemantics.Outcome {
                 && observed.overwrite() == Overwrite.UNKNOWN
                 && 2 * command.w() > terms.counting().size()
                 && terms.ring().allows(Feature.OFFERS);
+    }
+
+    @Override
+    public long beganMillis() {
+        return beganMillis;
     }
 
     @Override

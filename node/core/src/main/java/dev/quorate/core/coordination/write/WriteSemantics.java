@@ -33,6 +33,9 @@ interface WriteSemantics {
 
         /** Whether the write goes on although it could not read the majority that it wanted. */
         boolean hasMissedMajority();
+
+        /** For a backfill: the cluster's time when the attempt began, before it read any owner. */
+        long beganMillis();
     }
 
     /** Below the level of offers, what {@link Rewrites} does for a plain write that was not alone. */

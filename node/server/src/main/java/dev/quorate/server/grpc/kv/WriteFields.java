@@ -54,6 +54,7 @@ final class WriteFields extends KeyRequest {
     private @Nullable TimeFields expireTime;
     private @Nullable AttemptWindow window;
     private int callAgeMillis;
+    private boolean backfill;
 
     WriteFields(KeyCall kind) {
         this.kind = kind;
@@ -156,6 +157,7 @@ final class WriteFields extends KeyRequest {
                     expireTime = TimeFields.merged(in, expireTime);
                 case WriteOptions.WINDOW_FIELD_NUMBER | DELIMITED -> mergeWindow(in);
                 case WriteOptions.CALL_AGE_MILLIS_FIELD_NUMBER | VARINT -> callAgeMillis = in.int32();
+                case WriteOptions.BACKFILL_FIELD_NUMBER | VARINT -> backfill = in.bool();
                 default -> in.skip();
             }
         }
@@ -225,7 +227,8 @@ final class WriteFields extends KeyRequest {
                 mutation(),
                 fixedExpiry(),
                 window,
-                callAgeMillis < 0 ? Integer.MAX_VALUE : callAgeMillis));
+                callAgeMillis < 0 ? Integer.MAX_VALUE : callAgeMillis,
+                backfill));
     }
 
     private @Nullable Mutation mutation() {

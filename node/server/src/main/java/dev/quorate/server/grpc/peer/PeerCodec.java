@@ -477,6 +477,7 @@ final class PeerCodec {
                 .setRequestId(ProtoValues.wrap(command.requestId()))
                 .setAttempt(command.attempt())
                 .setCallAgeMillis(command.callAgeMillis())
+                .setBackfill(command.backfill())
                 .setSloppy(command.mode() == Mode.SLOPPY)
                 .setLevel(QuorumLevelCodec.message(command.level()))
                 .setLocalQuorum(command.localQuorum())
@@ -527,7 +528,8 @@ final class PeerCodec {
                 mutation(message),
                 QuorumLevelCodec.level(message.getLevel()),
                 message.hasUntilMillis() ? window(message) : null,
-                notNegative(message.getCallAgeMillis()));
+                notNegative(message.getCallAgeMillis()),
+                message.getBackfill());
     }
 
     private static AttemptWindow window(ForwardWrite message) {

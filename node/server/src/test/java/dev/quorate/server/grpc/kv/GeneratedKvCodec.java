@@ -199,7 +199,8 @@ final class GeneratedKvCodec {
                                 options.getWindow().getAfterMillis(),
                                 options.getWindow().getUntilMillis())
                         : null,
-                options.getCallAgeMillis() < 0 ? Integer.MAX_VALUE : options.getCallAgeMillis()));
+                options.getCallAgeMillis() < 0 ? Integer.MAX_VALUE : options.getCallAgeMillis(),
+                options.getBackfill()));
     }
 
     private static @Nullable FixedExpiry fixedExpiry(WriteOptions options) {

@@ -99,6 +99,9 @@ class KvCodecLawTest {
                             random.nextInt(4),
                             anyMode(random))
                     .withCallAge(random.nextInt(3));
+            if (random.nextBoolean()) {
+                expected = expected.asBackfill();
+            }
             WriteOptions.Builder options = WriteOptions.newBuilder()
                     .setConsistencyValue(expected.consistency().ordinal())
                     .setReturnSiblings(expected.returnSiblings())
@@ -106,6 +109,7 @@ class KvCodecLawTest {
                     .setRequestId(ProtoValues.wrap(expected.requestId()))
                     .setAttempt(expected.attempt())
                     .setCallAgeMillis(expected.callAgeMillis())
+                    .setBackfill(expected.backfill())
                     .setModeValue(number(expected.mode()));
             expected.w().ifPresent(options::setW);
             expected.pw().ifPresent(options::setPw);

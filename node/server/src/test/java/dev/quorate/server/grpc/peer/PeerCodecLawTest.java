@@ -423,7 +423,8 @@ class PeerCodecLawTest {
                                 random.nextBoolean()
                                         ? null
                                         : new AttemptWindow(random.nextInt(1000), 1000 + random.nextInt(1000)),
-                                random.nextInt(3)),
+                                random.nextInt(3),
+                                random.nextBoolean()),
                         random.nextInt(100));
             }
         };
