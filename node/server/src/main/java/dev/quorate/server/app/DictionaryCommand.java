@@ -28,7 +28,11 @@ final class DictionaryCommand extends CommandBase {
     private static final FileLimit SAMPLE =
             new FileLimit("a sample value", 16 << 20, "if the file has one value on each line, add --lines");
 
-    @Option(names = "--out", required = true, paramLabel = "FILE", description = "New file for the dictionary.")
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "FILE",
+            description = "New file for the dictionary. It holds pieces of the samples, and gets mode 0600.")
     Path out;
 
     @Option(names = "--lines", description = "Each line of the files is one value, not each file.")
@@ -67,7 +71,7 @@ final class DictionaryCommand extends CommandBase {
         } catch (IllegalArgumentException refused) {
             throw new ParameterException(spec.commandLine(), refused.getMessage(), refused);
         }
-        DurableFiles.create(out, trained.dictionary().unsafeArray(), FileMode.BY_UMASK);
+        DurableFiles.create(out, trained.dictionary().unsafeArray(), FileMode.OWNER_ONLY);
         stdout().println(out + ": " + gain(trained));
         return EXIT_OK;
     }

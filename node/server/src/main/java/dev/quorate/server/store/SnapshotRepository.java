@@ -38,12 +38,14 @@ public final class SnapshotRepository {
      * @param snapshot empty if the parts did not suffice, and nothing was changed
      * @param pruned the names of the expired snapshots that were deleted
      * @param keptForArchive as from {@link SnapshotRepository#prune}
+     * @param keptForRestore the locations of the expired series that a restore holds
      */
     public record CommitOutcome(
             StoredParts parts,
             Optional<SnapshotEntry> snapshot,
             List<String> pruned,
             List<String> keptForArchive,
+            List<String> keptForRestore,
             Optional<StoreException> pruningFailure) {}
 
     /** A snapshot with the state of its parts. */
@@ -118,7 +120,7 @@ public final class SnapshotRepository {
         StoredPlace place = new StoredPlace(series.folder(), name, id);
         StoredParts parts = StoredParts.ofUnarchived(catalog, series, place);
         if (!parts.areUsable(unsafe)) {
-            return new CommitOutcome(parts, Optional.empty(), List.of(), List.of(), Optional.empty());
+            return new CommitOutcome(parts, Optional.empty(), List.of(), List.of(), List.of(), Optional.empty());
         }
         Marker marker = markerFor(parts);
         store.write(place.marker(), catalog.format().encodeMarker(marker));
@@ -127,11 +129,13 @@ public final class SnapshotRepository {
         List<String> pruned = new ArrayList<>();
         try {
             // This node and a majority of the parts have reached that time, so one clock that is ahead expires nothing.
-            List<String> kept = prune(Collections.min(List.of(now, parts.reachedByMajority())), pruned::add);
+            Instant reached = Collections.min(List.of(now, parts.reachedByMajority()));
+            List<String> held = new ArrayList<>();
+            List<String> kept = prune(reached, pruned::add, held::add);
             store.removePieces(clusterId);
-            return new CommitOutcome(parts, Optional.of(entry), pruned, kept, Optional.empty());
+            return new CommitOutcome(parts, Optional.of(entry), pruned, kept, held, Optional.empty());
         } catch (StoreException failure) {
-            return new CommitOutcome(parts, Optional.of(entry), pruned, List.of(), Optional.of(failure));
+            return new CommitOutcome(parts, Optional.of(entry), pruned, List.of(), List.of(), Optional.of(failure));
         }
     }
 
@@ -198,9 +202,10 @@ public final class SnapshotRepository {
      * Deletes the series that have expired and have enough good successors.
      *
      * @param pruned receives the names of their snapshots, also if a later series fails
+     * @param held receives the locations of those that stay because a restore reads them
      * @return the locations of the expired series that stay because their files are thawed, or their markers or successors are archived
      */
-    public List<String> prune(Instant now, Consumer<String> pruned) throws IOException {
+    public List<String> prune(Instant now, Consumer<String> pruned, Consumer<String> held) throws IOException {
         List<StoredSeries> all = ownSeries();
         List<StoredSeries> expired = all.stream()
                 .filter(series -> Retention.hasExpired(series.facts(), now))
@@ -216,8 +221,11 @@ public final class SnapshotRepository {
             if (!Retention.isSuperseded(series.facts(), good)) {
                 waiting.add(series);
             } else if (catalog.hasThawedParts(series)) {
-                // A restore only reads, so the thawing is its only trace in the store. It may take days.
+                // The thawing comes before the restore, and may take days.
                 kept.add(series);
+            } else if (RestoreHold.isOn(store.list(series.folder()), now)) {
+                // It is listed again, because the checks and deletions since the first listing may have taken minutes.
+                held.accept(series.location());
             } else {
                 deleteSnapshots(series.series(), series.snapshots());
                 series.snapshots()

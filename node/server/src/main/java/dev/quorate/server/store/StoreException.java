@@ -34,6 +34,10 @@ public final class StoreException extends IOException {
         return new StoreException(StoreFault.MISSING, finding, "see what the store has: kvctl snapshot ls --stored");
     }
 
+    public static StoreException gone(String finding, String nextStep) {
+        return new StoreException(StoreFault.MISSING, finding, nextStep);
+    }
+
     public static StoreException damaged(String finding, String nextStep) {
         return new StoreException(StoreFault.DAMAGED, finding, nextStep);
     }

@@ -19,7 +19,16 @@ public record StoredPlace(String series, String name, String id) {
     }
 
     String marker() {
-        return series + "/" + name + "." + id + ".marker";
+        return series + "/" + markerName();
+    }
+
+    private String markerName() {
+        return name + "." + id + ".marker";
+    }
+
+    /** Whether the store has the marker, which every deletion removes first. */
+    public boolean isCompleteIn(StoreSession store) throws StoreException {
+        return store.list(series).files().containsKey(markerName());
     }
 
     String note(String node) {

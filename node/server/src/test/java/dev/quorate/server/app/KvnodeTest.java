@@ -132,6 +132,8 @@ class KvnodeTest {
         assertThat(run("config", "dictionary", "--out=" + carts + ".zdict", "--lines", carts.toString()))
                 .isEqualTo(Kvnode.EXIT_OK);
         assertThat(out.toString()).contains(" " + count + " samples ", " " + (Files.size(carts) - count) + " bytes;");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(carts + ".zdict"))))
+                .isEqualTo("rw-------");
     }
 
     @Test

@@ -40,7 +40,8 @@ class RepositoryDeletionsTest extends RepositoryFixture {
 
         assertThatThrownBy(() -> begin("next", TWO_WEEKS, 1)).hasMessageContaining("is down");
         assertThatThrownBy(() -> repository().delete("day0")).hasMessageContaining("is down");
-        assertThatThrownBy(() -> repository().prune(day(99), name -> {})).hasMessageContaining("is down");
+        assertThatThrownBy(() -> repository().prune(day(99), name -> {}, held -> {}))
+                .hasMessageContaining("is down");
         assertThat(FileTree.sizes(root)).isEqualTo(before);
     }
 
@@ -122,7 +123,7 @@ class RepositoryDeletionsTest extends RepositoryFixture {
             }
         };
         List<String> pruned = new ArrayList<>();
-        repository().prune(day(15), pruned::add);
+        repository().prune(day(15), pruned::add, held -> {});
 
         assertThat(pruned).containsExactly("day0");
         assertSound(late);

@@ -7,7 +7,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.BucketIndexes;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
@@ -15,14 +15,12 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.Security;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.TokenHash;
 import dev.quorate.core.ring.User;
 import dev.quorate.core.ring.UserCatalog;
-import dev.quorate.core.topology.IndexChanges;
 import dev.quorate.core.topology.Newcomer;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
 import dev.quorate.proto.admin.v1.InitClusterResponse;
@@ -167,17 +165,10 @@ final class NewCharter implements Founder.Charters {
                 .or(configured);
         int formerWidth = family.map(other -> replicasInUse(other.ring())).orElse(width);
         List<Bucket> shared = catalog.buckets().stream()
-                .filter(bucket -> !bucket.local())
+                .filter(NewCharter::isCarried)
                 .map(bucket -> bucket.fitted(formerWidth, width).withNewShareGroup(RANDOM::nextInt))
                 .toList();
-        if (!ring.build().allows(Feature.INDEXES)
-                && shared.stream().anyMatch(bucket -> !bucket.indexes().isEmpty())) {
-            return new Founder.Draft(
-                    Bytes.EMPTY,
-                    "the other cluster has indexes, which need level " + Feature.INDEXES.level()
-                            + ", and the release of a waiting node does not support that level: install the same release on all nodes");
-        }
-        ring.buckets(emptyTwins(shared, catalog.dropped(), ring.build().version()));
+        ring.buckets(new BucketCatalog(shared, catalog.dropped()));
 
         ClusterSettings charter = new ClusterSettings(
                 new NodeId(1),
@@ -192,17 +183,9 @@ final class NewCharter implements Founder.Charters {
         return new Founder.Draft(Bytes.owning(charter.encode()), "");
     }
 
-    /** The ids and the progress of indexes belong to the other cluster. Here the buckets have no keys, so their indexes are ready. */
-    static BucketCatalog emptyTwins(List<Bucket> buckets, List<Integer> dropped, RingVersion ring) {
-        BucketCatalog twins = new BucketCatalog(
-                buckets.stream()
-                        .map(bucket -> bucket.withIndexes(BucketIndexes.NONE))
-                        .toList(),
-                dropped);
-        for (Bucket bucket : buckets) {
-            twins = twins.with(IndexChanges.withFirstIndexes(bucket, twins, ring));
-        }
-        return twins;
+    /** An empty twin of a bucket that no link fills would find all keys absent, and give names and leases away again. */
+    private static boolean isCarried(Bucket bucket) {
+        return !bucket.local() && bucket.type() != BucketType.LINEARIZABLE;
     }
 
     /** While added replicas copy, the buckets still have the N of the narrower ring. */
@@ -290,6 +273,10 @@ final class NewCharter implements Founder.Charters {
                 .setSlots(slots)
                 .setSecure(security.hasTls())
                 .setAdminCreated(needsFirstAdmin());
+        family.stream()
+                .flatMap(other -> other.ring().buckets().buckets().stream())
+                .filter(bucket -> bucket.type() == BucketType.LINEARIZABLE)
+                .forEach(bucket -> response.addLinearizableBuckets(bucket.name()));
         for (NodeEntry node : ring.active()) {
             response.addNodes(InitClusterResponse.Founder.newBuilder()
                     .setId(node.id().toString())

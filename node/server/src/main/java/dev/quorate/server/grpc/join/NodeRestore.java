@@ -11,16 +11,21 @@ import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.grpc.snapshot.PlannedPart;
 import dev.quorate.server.storage.snapshot.PartRestore;
 import dev.quorate.server.store.NodeStore;
+import dev.quorate.server.store.RestoreHold;
 import dev.quorate.server.store.StoreException;
 import dev.quorate.server.store.StoreSession;
 import dev.quorate.server.store.StoreSettings;
+import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.IdentityException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -50,7 +55,8 @@ final class NodeRestore implements AutoCloseable {
     private volatile StoreSession fetching;
     private volatile Optional<FailedFetch> lastFailure = Optional.empty();
 
-    private record FailedFetch(StoreSession session, StoreException cause) {
+    /** @param gone whether the whole snapshot was deleted */
+    private record FailedFetch(StoreSession session, StoreException cause, boolean gone) {
         /** A lost file fails each attempt at about the same place, however well that one begins. */
         boolean isOvercomeBy(StoreSession latest) {
             return !latest.equals(session)
@@ -58,6 +64,9 @@ final class NodeRestore implements AutoCloseable {
         }
 
         String words() {
+            if (gone) {
+                return "the store no longer has the snapshot. Next: restore another one";
+            }
             return cause.isLoss()
                     ? cause.finding() + ". Next: put a sound copy there, and restart the node"
                     : cause.finding() + ". Next: " + cause.nextStep();
@@ -126,9 +135,8 @@ final class NodeRestore implements AutoCloseable {
         StoreSession session = fetching;
         return planned.map(part -> {
                     boolean fetched = part.isFetched();
-                    String obstacle = lastFailure
-                            .filter(failure -> !failure.isOvercomeBy(session))
-                            .map(FailedFetch::words)
+                    Optional<FailedFetch> failed = lastFailure.filter(failure -> !failure.isOvercomeBy(session));
+                    String obstacle = failed.map(FailedFetch::words)
                             .or(() -> session.stall().map(StoreException::getMessage))
                             .orElse("");
                     return RestoreResponse.newBuilder()
@@ -138,6 +146,8 @@ final class NodeRestore implements AutoCloseable {
                             .setDoneBytes(session.doneBytes())
                             .setTotalBytes(session.totalBytes())
                             .setProblem(fetched ? "" : obstacle)
+                            .setSnapshotGone(
+                                    !fetched && failed.filter(FailedFetch::gone).isPresent())
                             .build();
                 })
                 .orElse(RestoreResponse.getDefaultInstance());
@@ -167,17 +177,8 @@ final class NodeRestore implements AutoCloseable {
                 part.node(),
                 part.plan().getClusterId(),
                 part.plan().getSnapshotName());
-        for (long pauseMillis = BETWEEN_ROUNDS_MILLIS;
-                !part.isFetched();
-                pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)) {
-            fetching = store.session();
-            if (givenUp.contains(part.node())) {
-                LOG.warn("an operator has given up this node's part, so it starts empty");
-                part = part.givenUp();
-                planned = Optional.of(part);
-            } else {
-                tryToFetch(part, pauseMillis);
-            }
+        if (!part.isFetched()) {
+            fetchUnderHold(part);
         }
         awaitOthers(part);
         if (part.plan().getMembersCount() > 1) {
@@ -187,13 +188,43 @@ final class NodeRestore implements AutoCloseable {
         PartRestore.claim(directory);
     }
 
+    /** One file may take hours, so a thread of its own renews the hold. */
+    private void fetchUnderHold(PlannedPart part) throws IOException, InterruptedException {
+        ScheduledExecutorService renewals =
+                Executors.newSingleThreadScheduledExecutor(task -> Daemons.thread("quorate-restore-hold", task));
+        try (RestoreHold hold = part.hold(store.session())) {
+            hold.renew(Instant.now());
+            long seconds = RestoreHold.RENEWAL.toSeconds();
+            var unused = renewals.scheduleWithFixedDelay(
+                    () -> hold.renew(Instant.now()), seconds, seconds, TimeUnit.SECONDS);
+            fetch(part);
+        } finally {
+            renewals.shutdownNow();
+        }
+    }
+
+    private void fetch(PlannedPart part) throws IOException, InterruptedException {
+        for (long pauseMillis = BETWEEN_ROUNDS_MILLIS;
+                !part.isFetched();
+                pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)) {
+            fetching = store.session();
+            if (givenUp.contains(part.node())) {
+                LOG.warn("an operator has given up this node's part, so it starts empty");
+                planned = Optional.of(part.givenUp());
+                return;
+            }
+            tryToFetch(part, pauseMillis);
+        }
+    }
+
     private void tryToFetch(PlannedPart part, long pauseMillis) throws InterruptedException {
         try {
             part.fetch(fetching);
         } catch (IOException thrown) {
             StoreException failure = StoreException.of(thrown);
+            boolean gone = failure.fault() == StoreException.StoreFault.MISSING && part.isGoneFrom(store.session());
             boolean damaged = failure.fault() == StoreException.StoreFault.DAMAGED;
-            lastFailure = Optional.of(new FailedFetch(fetching, failure));
+            lastFailure = Optional.of(new FailedFetch(fetching, failure, gone));
             LOG.warn(
                     "this node cannot fetch its part: {}",
                     lastFailure.orElseThrow().words());

@@ -50,6 +50,14 @@ record RestoreFounder(Founder.Surroundings surroundings, SeedCalls calls, NodeRe
         for (int index = 0; index < states.size(); index++) {
             RestoreResponse state = states.get(index);
             boolean follows = state.getClusterId().equals(plan.getClusterId());
+            if (follows
+                    && state.getSnapshotGone()
+                    && !request.getWithoutList().contains(plan.getMembers(index).getNode())) {
+                throw StoreException.gone(
+                        "snapshot " + plan.getSnapshotName() + " was removed from the store before "
+                                + plan.getMembers(index).getNode() + " had its part, so this restore cannot end",
+                        "restore another snapshot, unless the store is only unmounted there. " + START_ANEW);
+            }
             response.getNodesBuilder(index)
                     .setFetched(follows && state.getFetched())
                     .setDoneBytes(state.getDoneBytes())

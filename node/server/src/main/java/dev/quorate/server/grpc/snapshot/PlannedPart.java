@@ -14,6 +14,7 @@ import dev.quorate.server.storage.DataDirectory;
 import dev.quorate.server.storage.FileTree;
 import dev.quorate.server.storage.runs.RunFolder;
 import dev.quorate.server.store.PartList;
+import dev.quorate.server.store.RestoreHold;
 import dev.quorate.server.store.StoreException;
 import dev.quorate.server.store.StoreSession;
 import dev.quorate.server.store.StoredPlace;
@@ -152,6 +153,20 @@ public final class PlannedPart {
                     "the part of " + node() + " needs " + ((neededBytes >> 20) + 1) + " MiB more in " + directory
                             + ", which has " + (freeBytes >> 20) + " MiB free",
                     "free or add space there");
+        }
+    }
+
+    /** Writes nothing yet. */
+    public RestoreHold hold(StoreSession store) {
+        return new RestoreHold(store, place, plan.getClusterId() + "." + node());
+    }
+
+    /** False also if the store does not answer. */
+    public boolean isGoneFrom(StoreSession store) {
+        try {
+            return !place.isCompleteIn(store);
+        } catch (StoreException unknown) {
+            return false;
         }
     }
 

@@ -32,8 +32,10 @@ public final class StoreCodec {
     }
 
     static StoreJobResult result(SnapshotRepository.CommitOutcome outcome) {
-        StoreJobResult.Builder result =
-                result(outcome.parts()).addAllPruned(outcome.pruned()).addAllKeptForArchive(outcome.keptForArchive());
+        StoreJobResult.Builder result = result(outcome.parts())
+                .addAllPruned(outcome.pruned())
+                .addAllKeptForArchive(outcome.keptForArchive())
+                .addAllKeptForRestore(outcome.keptForRestore());
         outcome.snapshot().ifPresent(snapshot -> result.setSnapshot(message(snapshot)));
         outcome.pruningFailure().ifPresent(failure -> result.setPruningProblem(SnapshotCodec.message(failure)));
         return result.build();

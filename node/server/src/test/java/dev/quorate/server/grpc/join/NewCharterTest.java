@@ -2,52 +2,67 @@ package dev.quorate.server.grpc.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
-import dev.quorate.core.ring.BucketIndexes;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.FieldType;
-import dev.quorate.core.ring.Index;
-import dev.quorate.core.ring.IndexField;
-import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.runtime.ManualTime;
+import dev.quorate.core.topology.Newcomer;
+import dev.quorate.proto.admin.v1.InitClusterRequest;
+import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.tls.TransportSecurity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NewCharterTest {
-    private static final Index BY_CITY =
-            new Index("by-city", List.of(new IndexField("/city", FieldType.TEXT)), List.of());
+    private static final List<Newcomer> WAITING = List.of(
+            new Newcomer("0a000000-0000-4000-8000-000000000001", 1, "dc", "r", "h", "h:7400", "h:7401", "h:7402"));
 
-    private static Bucket indexed(String name, int id, Index index) {
+    private static NewCharter charter(byte[] family) {
+        ManualTime time = new ManualTime();
+        return new NewCharter(
+                InitClusterRequest.newBuilder()
+                        .setSlots(4)
+                        .setFamily(ByteString.copyFrom(family))
+                        .build(),
+                ReplicationConfig.DEFAULTS,
+                TransportSecurity.none(time, time));
+    }
+
+    private static Bucket bucket(String name, int id, BucketType type) {
         return new Bucket(
                         name,
                         id,
-                        3,
-                        2,
-                        2,
+                        1,
+                        1,
+                        1,
                         Bucket.BlindWrites.OVERWRITE_SEEN,
                         Mode.STRICT,
                         Mode.STRICT,
                         Bucket.Repair.ASYNC,
                         Bytes.EMPTY)
-                .withType(BucketType.LINEARIZABLE, 0)
-                .withIndexes(new BucketIndexes(List.of(index), 900));
+                .withType(type, 0);
     }
 
     @Test
-    void twinsTakeOnlyTheDefinitionsOfIndexes() {
-        Bucket building = indexed("users", 1000, BY_CITY.unbuilt(70).withProgress(new KeyHash(5, 0), 12));
-        Bucket ready = indexed("shops", 1001, BY_CITY.unbuilt(71).withProgress(null, 3));
+    void aLinkedClusterGetsNoTwinOfALinearizableBucketAndNamesIt() {
+        ClusterSettings east = ClusterSettings.decode(
+                charter(new byte[0]).draw(WAITING).charter().unsafeArray());
+        BucketCatalog buckets = east.ring()
+                .buckets()
+                .with(bucket("names", 1000, BucketType.LINEARIZABLE))
+                .with(bucket("carts", 1001, BucketType.LATEST));
+        NewCharter like = charter(
+                NewCharter.familyOf(east, east.ring().edit().buckets(buckets).build()));
 
-        BucketCatalog twins = NewCharter.emptyTwins(List.of(building, ready), List.of(), new RingVersion(0, 1));
+        Bytes west = like.draw(WAITING).charter();
 
-        int firstId = BucketCatalog.NONE.nextIndexId(0, 0);
-        assertThat(twins.buckets())
-                .map(Bucket::indexes)
-                .containsExactly(
-                        new BucketIndexes(List.of(BY_CITY.unbuilt(firstId).withProgress(null, 0)), 0),
-                        new BucketIndexes(List.of(BY_CITY.unbuilt(firstId + 1).withProgress(null, 0)), 0));
+        assertThat(ClusterSettings.decode(west.unsafeArray()).ring().buckets().buckets())
+                .map(Bucket::name)
+                .containsExactly("default", "carts");
+        assertThat(like.response(west).getLinearizableBucketsList()).containsExactly("names");
     }
 }
