@@ -11,6 +11,7 @@ import dev.quorate.proto.admin.v1.ListLinksResponse;
 import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupCommandsTest {
     private static final int KEYS = 100;
@@ -299,9 +302,68 @@ class BackupCommandsTest {
     }
 
     @Test
-    void userWithoutAdministrationBacksUpTheKeysAndIsWarned() {
+    void aRemovedUserReturnsToItsOwnClusterOnlyByChoice() {
+        source.users.put("contractor", User.newBuilder().setName("contractor").build());
+        create();
+        source.users.clear();
+        source.deleteAllKeys();
+
+        Run restored = on(source, "backup", "restore", "backup");
+
+        assertThat(restored.exitCode()).isZero();
+        assertThat(restored.err()).contains("the user contractor was removed since the backup", "--only-users");
+        assertThat(source.users).isEmpty();
+        assertThat(on(source, "backup", "restore", "backup", "--only-users").out())
+                .isEqualTo("1 user added\n");
+        source.users.clear();
+        assertThat(on(source, "backup", "restore", "backup", "--resume", "--users")
+                        .out())
+                .contains("1 user added");
+    }
+
+    @Test
+    void localKeysGoIntoABucketThatLinksCarryOnlyByChoice() {
+        on(source, "bucket", "set", "carts", "--local");
+        create();
+        target.add("carts");
+
+        assertThat(restore().err()).contains("carts is local in the backup", "nothing was written");
+        assertThat(target.requests).isEmpty();
+        assertThat(restore("--keep-settings").exitCode()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, 2, --retries=0, UNSPECIFIED",
+        "1, 2, --retries=0, QUORUM",
+        "2, 1, --retries=0, ALL",
+        "2, 1, --allow-missing-nodes, UNSPECIFIED"
+    })
+    void aBackupReadsEnoughOwnersToFindEveryWrite(String r, String w, String option, String consistency) {
+        on(source, "bucket", "set", "carts", "--r", r, "--w", w);
+
+        assertThat(create(option).exitCode()).isZero();
+
+        assertThat(source.received(ScanRequest.class))
+                .map(scan -> scan.getOptions().getConsistency().name())
+                .containsOnly("CONSISTENCY_" + consistency);
+    }
+
+    @Test
+    void aBucketThatIsDroppedMeanwhileIsNoSuccess() {
+        source.beforeScan = () -> source.buckets.remove("carts");
+
+        assertThat(create().exitCode()).isEqualTo(9);
+    }
+
+    @Test
+    void aBackupOfOnlyTheKeysSucceedsOnlyByChoice() {
         source.denies = true;
-        assertThat(create().err()).contains("no users", "backup is no admin");
+        Run created = create();
+        assertThat(created.exitCode()).isEqualTo(9);
+        assertThat(created.err()).contains("no users", "backup is no admin", "--allow-keys-only");
+        assertThat(on(source, "backup", "create", "other", "--allow-keys-only").exitCode())
+                .isZero();
         assertThat(restore().err()).contains("only N, R and W");
         assertRestored("carts");
     }

@@ -211,7 +211,7 @@ class BulkWriterTest {
         "latest, import rows.jsonl --bucket typed",
         "latest, bucket copy from typed --overwrite",
         "latest, del --prefix k --yes --bucket typed",
-        "set, import rows.jsonl --bucket typed",
+        "set, import rows.jsonl --bucket typed --accept whole-sets",
         "set, del --prefix k --yes --bucket typed"
     })
     @Tag("full")
@@ -243,7 +243,7 @@ class BulkWriterTest {
             node.store("typed", "k", "paid");
             node.onWriteError = () -> {};
         };
-        return kvctl("import rows.jsonl --bucket typed");
+        return kvctl("import rows.jsonl --bucket typed --accept whole-sets");
     }
 
     @ParameterizedTest
@@ -309,7 +309,7 @@ class BulkWriterTest {
         prepareTyped(type);
         node.writeErrors.add(FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered"));
         node.onWriteError = () -> node.store("typed", "k", "other");
-        return kvctl("bucket copy from typed --undelete");
+        return kvctl("bucket copy from typed --undelete --no-writers");
     }
 
     @Test
@@ -319,8 +319,10 @@ class BulkWriterTest {
         assertThat(windows()).containsExactly("0-10000504", "10000504-10001004");
         assertThat(node.writeOptions.get(1).getRequestId())
                 .isEqualTo(node.writeOptions.get(0).getRequestId());
-        assertThat(copy.exitCode()).isZero();
-        assertThat(copy.out()).doesNotContain("1 kept");
+        assertThat(copy.out()).isEqualTo("1 key copied\n");
+        // Below level 12, the last check cannot tell the other item from an earlier attempt.
+        assertThat(copy.err()).contains("the writes of 1 key were repeated");
+        assertThat(copy.exitCode()).isEqualTo(9);
     }
 
     @Test
@@ -330,6 +332,35 @@ class BulkWriterTest {
         assertThat(copy.err()).contains("unknown outcome");
         assertThat(copy.exitCode()).isEqualTo(9);
         assertThat(windows()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"latest, --undelete", "counter, --undelete", "latest, ''"})
+    void aCopyLeavesAWriteThatComesAfterItsRead(String type, String option) throws IOException {
+        prepareTyped(type);
+        String copy = "bucket copy from typed " + option;
+        assertThat(kvctl(copy).err()).contains("level 11", "nothing was written", "--no-writers");
+        assertThat(node.writeOptions).isEmpty();
+        node.level = 12;
+        node.beforeWrite = () -> node.store("typed", "k", "7");
+
+        Run run = kvctl(copy);
+
+        assertThat(run.out()).isEqualTo("0 keys copied, 1 kept with other values\n");
+        assertThat(node.values("typed", "k")).containsExactly("7");
+    }
+
+    @Test
+    void aBackfillWhoseAnswerWasLostCountsAsCopiedAndOverwritingNeedsNone() throws IOException {
+        node.level = 12;
+        prepareTyped("latest");
+        node.unacknowledged.add("k");
+
+        assertThat(kvctl("bucket copy from typed").out()).isEqualTo("1 key copied\n");
+        node.store("from", "other", "v");
+        assertThat(kvctl("bucket copy from typed --overwrite").exitCode()).isZero();
+
+        assertThat(node.writeOptions).map(WriteOptions::getBackfill).containsExactly(true, false);
     }
 
     @Test

@@ -126,13 +126,15 @@ class CarriedIndexesTest {
     }
 
     @Test
-    void aCopyByAUserWhoCannotReadTheIndexesSaysSo() {
+    void aCopyByAUserWhoCannotReadTheIndexesNeedsAChoice() {
         source.denies = true;
 
         Run copied = carry(Way.COPY, "");
 
-        assertThat(copied.exitCode()).isZero();
-        assertThat(copied.err()).contains("warning: no indexes are copied");
+        assertThat(copied.exitCode()).isEqualTo(7);
+        assertThat(copied.err()).contains("nothing was written", "--no-indexes");
+        assertThat(target.buckets).doesNotContainKey("users");
+        assertThat(carry(Way.COPY, " --no-indexes").exitCode()).isZero();
     }
 
     @Test

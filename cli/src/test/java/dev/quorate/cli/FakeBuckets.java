@@ -155,8 +155,6 @@ final class FakeBuckets implements AutoCloseable {
     final AtomicInteger putsLeft = new AtomicInteger(Integer.MAX_VALUE);
     /** Whether the administration port refuses this user. */
     volatile boolean denies;
-    /** Whether the topology says that this user is an admin. */
-    volatile boolean admin;
 
     /** Of the latest read among many. */
     volatile ReadOptions readOptions = ReadOptions.getDefaultInstance();
@@ -300,7 +298,6 @@ final class FakeBuckets implements AutoCloseable {
                 .setExpiresByDefault(bucket.getSettings().getExpireAfter().getSeconds() > 0));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)
-                .setAdmin(admin)
                 .setTime(Timestamps.fromMillis(System.currentTimeMillis() + 1000 * secondsAhead))
                 .setLimits(Limits.newBuilder().setMaxRecordBytes(maxRecordBytes))
                 .build();
@@ -502,6 +499,10 @@ final class FakeBuckets implements AutoCloseable {
         if (put.getOptions().getIfAbsent()
                 && !siblings(put.getBucket(), put.getKey()).isEmpty()) {
             refusal = FakeNode.refusal(Status.Code.ABORTED, "PRECONDITION_FAILED", "the key has a value");
+        }
+        if (put.getOptions().getBackfill()
+                && !siblings(put.getBucket(), put.getKey()).isEmpty()) {
+            refusal = FakeNode.refusal(Status.Code.FAILED_PRECONDITION, "PRECONDITION_FAILED", "the key has a value");
         }
         if (refusal == null && unacknowledged.remove(put.getKey().toStringUtf8())) {
             put(put);

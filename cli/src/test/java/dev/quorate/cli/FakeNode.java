@@ -39,6 +39,9 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 
 /**
@@ -50,6 +53,9 @@ final class FakeNode implements AutoCloseable {
     final List<PutRequest> puts = Collections.synchronizedList(new ArrayList<>());
     final List<DeleteRequest> deletes = Collections.synchronizedList(new ArrayList<>());
     volatile GetResponse found = GetResponse.getDefaultInstance();
+    /** Of the next single puts. Later ones get {@link #report}. */
+    final Queue<Report> putReports = new ConcurrentLinkedQueue<>();
+
     volatile StatusRuntimeException failure;
     /** Of the latest call for one key. */
     volatile Deadline deadline;
@@ -148,7 +154,7 @@ final class FakeNode implements AutoCloseable {
                     answer,
                     PutResponse.newBuilder()
                             .setContext(ByteString.copyFromUtf8("after"))
-                            .setReport(report())
+                            .setReport(Objects.requireNonNullElse(putReports.poll(), report()))
                             .build());
         }
 

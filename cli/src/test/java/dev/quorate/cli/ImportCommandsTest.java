@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -73,20 +74,24 @@ final class ImportCommandsTest {
 
     @Test
     void aFirstAttemptThatAppearsAfterTheLaterRowIsRemoved() throws IOException {
-        assertThat(importTwoRowsAndThen(() -> node.store("default", "k", "first")))
+        assertThat(importTwoRowsAndThen(0, () -> node.store("default", "k", "first")))
                 .doesNotContain("warning");
         assertThat(node.values("default", "k")).containsExactly("second");
     }
 
     @Test
     void keysThatStayInDoubtAreCounted() throws IOException {
-        assertThat(importTwoRowsAndThen(() -> node.unreadable.put(
-                        "k", FakeNode.refusal(io.grpc.Status.Code.UNAVAILABLE, "NOT_ENOUGH_REPLICAS_ALIVE", "2 of 3"))))
+        assertThat(importTwoRowsAndThen(
+                        9,
+                        () -> node.unreadable.put(
+                                "k",
+                                FakeNode.refusal(
+                                        io.grpc.Status.Code.UNAVAILABLE, "NOT_ENOUGH_REPLICAS_ALIVE", "2 of 3"))))
                 .contains("2 rows imported", "the writes of 1 key were repeated", "--all-owners");
     }
 
     /** The first write has an unknown outcome. The input ends after the action. */
-    private String importTwoRowsAndThen(Runnable action) throws IOException {
+    private String importTwoRowsAndThen(int expectedCode, Runnable action) throws IOException {
         loseTheNextAnswerFor("k");
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, UTF_8);
@@ -103,7 +108,7 @@ final class ImportCommandsTest {
             }
             action.run();
         }
-        assertThat(exitCode.join()).as("%s", said).isZero();
+        assertThat(exitCode.join()).as("%s", said).isEqualTo(expectedCode);
         return said.toString(UTF_8);
     }
 
@@ -141,6 +146,64 @@ final class ImportCommandsTest {
         node.store("default", "a", "1");
         assertThat(kvctl("key,value\na,1", "import --all-owners").exitCode()).isZero();
         assertThat(node.values("default", "a")).containsExactly("1");
+    }
+
+    @Test
+    void aHazardInTheLastRowOfTheLastFileIsFoundBeforeAnyWrite() throws IOException {
+        Files.writeString(folder.resolve("first.csv"), "key,value\na,1\n");
+        Files.writeString(folder.resolve("last.csv"), "key,value\nb,2\nTotal,3\n");
+
+        Run refused = kvctl("", "import first.csv last.csv");
+
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("last.csv, line 3", "nothing was written", "--accept odd-keys");
+        assertThat(kvctl("", "import last.csv --dry-run").exitCode()).isEqualTo(2);
+        assertThat(node.received(PutRequest.class)).isEmpty();
+        assertThat(kvctl("", "import first.csv last.csv --accept odd-keys").out())
+                .isEqualTo("3 rows imported\n");
+    }
+
+    @Test
+    void numbersAsSortKeysNeedAChoiceAlsoInAPipe() {
+        kvctl("", "bucket create messages --separator /");
+        String rows = "room,id,value\ndev,1,old\n";
+        String command = "import -b messages --key-column room --key-column id";
+
+        assertThat(kvctl(rows, command).exitCode()).isEqualTo(2);
+        assertThat(node.received(PutRequest.class)).isEmpty();
+        assertThat(kvctl(rows, command + " --sort-key-type number").exitCode()).isZero();
+        assertThat(node.values("messages", "dev/00000000000000000001")).containsExactly("old");
+    }
+
+    @Test
+    void aBucketShortensLivesOnlyByChoice() {
+        kvctl("", "bucket create sessions --ttl 30m");
+        Run refused = kvctl("key,value\na,1\n", "import -b sessions");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("default TTL", "--accept shorter-ttl");
+
+        assertThat(kvctl("key,value,ttl\nb,1,60\n", "import -b sessions").exitCode())
+                .isZero();
+        assertThat(kvctl("key,value,ttl\nc,1,60\n", "import -b sessions --accept shorter-ttl")
+                        .exitCode())
+                .isZero();
+
+        // Nodes refuse an expire_time beyond the maximum TTL, and cut a kept expiry.
+        assertThat(node.writeOptions).map(WriteOptions::hasExpireTime).containsExactly(true, false);
+    }
+
+    @Test
+    void rowsReplaceWholeSetsOnlyByChoice() {
+        kvctl("", "bucket create tags --type set");
+
+        Run refused = kvctl("key,value\na,red\na,blue\n", "import -b tags");
+
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("--accept whole-sets");
+        assertThat(node.writeOptions).isEmpty();
+        assertThat(kvctl("{\"key\":\"a\",\"siblings\":[{\"value\":\"red\"}]}", "import -b tags")
+                        .exitCode())
+                .isZero();
     }
 
     @Test

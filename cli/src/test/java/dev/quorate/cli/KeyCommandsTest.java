@@ -204,6 +204,7 @@ class KeyCommandsTest {
 
     @Test
     void putSendsItsOptions() {
+        node.putReports.add(FakeNode.report().toBuilder().setAlone(true).build());
         Run run = kvctl(
                 "put", "k", "v", "--w", "3", "--pw", "2", "-c", "all", "--if-absent", "--return-siblings", "--report");
         assertThat(run.exitCode()).isZero();
@@ -213,7 +214,8 @@ class KeyCommandsTest {
         assertThat(request.getOptions().getPw()).isEqualTo(2);
         assertThat(request.getOptions().getConsistency()).isEqualTo(Consistency.CONSISTENCY_ALL);
         assertThat(request.getOptions().getIfAbsent()).isTrue();
-        assertThat(request.getOptions().getReturnSiblings()).isTrue();
+        kvctl("put", "k", "v", "--return-siblings");
+        assertThat(node.puts.get(1).getOptions().getReturnSiblings()).isTrue();
     }
 
     @Test
@@ -294,7 +296,9 @@ class KeyCommandsTest {
         assertThat(kvctl("get", "hello", "-o", "json").out()).contains("\"partial\":true");
 
         Run resolved = kvctl("key", "resolve", "hello", "--value", "both");
-        assertThat(resolved.exitCode()).isZero();
+        assertThat(resolved.exitCode()).isEqualTo(9);
+        assertThat(kvctl("get", "hello").exitCode()).isEqualTo(9);
+        assertThat(kvctl("mget", "hello", "-o", "json").exitCode()).isEqualTo(9);
         assertThat(resolved.err()).contains("hello holds more concurrent values", "kvctl get hello");
         assertThat(kvctl("key", "resolve", "hello", "--pick", "1", "-o", "json").out())
                 .contains("\"partial\":true");

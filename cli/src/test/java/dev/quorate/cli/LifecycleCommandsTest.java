@@ -242,23 +242,22 @@ class LifecycleCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, false, alone: ", "false, true, contested: ", "false, false, not known to be alone: "})
-    void aConditionalWriteSaysWhetherItIsAlone(boolean alone, boolean contested, String remark) {
+    @CsvSource({"true, false, 0, alone: ", "false, true, 9, contested: ", "false, false, 8, not known to be alone: "})
+    void aConditionalWriteSaysWhetherItIsAlone(boolean alone, boolean contested, int exitCode, String remark) {
         node.report = FakeNode.report().toBuilder()
                 .setAlone(alone)
                 .setContested(contested)
                 .build();
-        for (String line : List.of(
-                "put k v --if-absent", "put k v --if-current --context AAAA", "del k --if-current --context AAAA")) {
+        for (String line : List.of("put k v --if-current --context AAAA", "del k --if-current --context AAAA")) {
             Run run = kvctl(line);
-            assertThat(run.exitCode()).isZero();
-            assertThat(run.out()).isEqualTo("OK\n");
-            assertThat(run.err()).startsWith(remark);
+            assertThat(run.exitCode()).isEqualTo(exitCode);
+            assertThat(run.out()).isEqualTo(alone ? "OK\n" : "");
+            assertThat(run.err()).contains(remark);
             assertThat(kvctl(line + " -o json").out()).contains("\"alone\":" + alone + ",\"contested\":" + contested);
         }
         assertThat(node.received(PutRequest.class))
-                .extracting(put -> put.getOptions().getIfCurrent())
-                .containsExactly(false, false, true, true);
+                .hasSize(2)
+                .allMatch(put -> put.getOptions().getIfCurrent());
         assertThat(node.received(DeleteRequest.class))
                 .hasSize(2)
                 .allMatch(delete -> delete.getOptions().getIfCurrent());

@@ -58,12 +58,8 @@ class PrefixesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "del -b orders --dry-run --prefix PREFIX",
-                "del -b orders --yes --prefix PREFIX",
                 "export -b orders --prefix PREFIX",
                 "export --all-buckets --prefix PREFIX",
-                "bucket copy orders default --prefix PREFIX",
-                "bucket copy default orders --prefix PREFIX",
                 "user add shop --read orders/PREFIX",
                 "user add shop --write */PREFIX"
             })
@@ -96,12 +92,22 @@ class PrefixesTest {
         assertThat(run.err()).doesNotContain("warning");
     }
 
-    @Test
-    void aDeleteWarnsBeforeItAsks() {
-        Run run = kvctl("del --prefix t1 -b orders");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "del -b orders --dry-run",
+                "del -b orders --yes",
+                "bucket copy orders default",
+                "bucket copy default orders"
+            })
+    void keysOfOtherPartitionsAreChangedOnlyByChoice(String line) {
+        Run refused = kvctl(line + " --prefix t1");
 
-        assertThat(run.err()).containsSubsequence(WARNING, "use --prefix t1/", "holds 4 keys", "add --yes");
-        assertThat(node.values("orders", "t10/a")).containsExactly("v");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("lacks the separator /", "add --wide-prefix", "use --prefix t1/");
+        assertThat(node.writeOptions).isEmpty();
+        assertThat(kvctl(line + " --prefix t1/").exitCode()).isZero();
+        assertThat(kvctl(line + " --prefix t1 --wide-prefix").exitCode()).isZero();
     }
 
     @Test

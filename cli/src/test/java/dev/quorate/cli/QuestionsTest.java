@@ -146,7 +146,8 @@ class QuestionsTest {
                 Map.of("KVCTL_ENDPOINTS", endpoint()),
                 folder,
                 inTerminal,
-                () -> byHand);
+                () -> byHand,
+                null);
         int exitCode = Kvctl.run(terminal, (command + " --timeout " + Run.TIMEOUT).split(" "));
         return new Run(exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }

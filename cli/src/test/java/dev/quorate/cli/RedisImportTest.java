@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.rows.Hazard;
 import dev.quorate.cli.rows.RedisSource;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.rows.RowSink;
@@ -116,7 +117,11 @@ final class RedisImportTest {
         assertThat(run.exitCode()).as("%s", run).isEqualTo(9);
         assertThat(run.out()).contains("1201 rows imported", "1 key of the type hash", "2 keys of the type list");
         assertThat(run.err())
-                .contains("the hash profile", "the list jobs", "huge: its value has 2000001 bytes", "database 0");
+                .contains(
+                        "the hash profile",
+                        "the list jobs",
+                        "huge: its value has 2000001 bytes",
+                        "--accept other-types");
         assertThat(node.values("default", "k1199")).containsExactly("k1199");
         assertThat(node.siblings("default", ByteString.copyFromUtf8("k7"))
                         .get(0)
@@ -125,6 +130,15 @@ final class RedisImportTest {
         Sibling stored = node.siblings("default", ByteString.copyFrom(binary)).get(0);
         assertThat(stored.getValue().toByteArray()).isEqualTo(binary);
         assertThat(stored.getExpireTime().getSeconds()).isBetween(endSeconds, latestEndSeconds());
+    }
+
+    @Test
+    void keysOfOtherTypesAreLeftOutOnlyByChoice() {
+        redis.sadd("tags", "a");
+        String url = "redis://127.0.0.1:" + port;
+
+        assertThat(kvctl(PASSWORD, url).exitCode()).isEqualTo(9);
+        assertThat(kvctl(PASSWORD, url + " --accept other-types").exitCode()).isZero();
     }
 
     @Test
@@ -291,9 +305,10 @@ final class RedisImportTest {
         assertThat(rows.keys).hasSize(1200);
         assertThat(rows.warnings).isEmpty();
 
-        Rows unchecked = read("reader", disconnect);
+        Rows unchecked = read("reader", () -> {});
         assertThat(unchecked.keys).hasSize(1200);
-        assertThat(String.join("\n", unchecked.warnings)).contains("refuses INFO", "whether it has restarted");
+        assertThat(String.join("\n", unchecked.warnings)).contains("refuses INFO");
+        assertThatThrownBy(() -> read("reader", disconnect)).hasMessageContaining("whether it has restarted");
 
         assertThatThrownBy(() -> read("default", () -> {
                     disconnect.run();
@@ -314,6 +329,11 @@ final class RedisImportTest {
     }
 
     private record Rows(Set<ByteString> keys, Set<String> warnings, Runnable action) implements RowSink {
+        @Override
+        public boolean accepts(Hazard hazard) {
+            return false;
+        }
+
         @Override
         public void accept(Row row) {
             keys.add(row.key());

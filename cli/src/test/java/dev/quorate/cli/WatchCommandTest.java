@@ -3,12 +3,17 @@ package dev.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +120,50 @@ class WatchCommandTest {
         assertThat(on(node, "watch").err()).contains("default --changes 3d");
         node.level = 10;
         assertThat(watch("").err()).contains("cluster upgrade");
+    }
+
+    @Test
+    void aCursorBehindAPipeNeedsAHandlerOrAChoice() throws Exception {
+        Path pipe = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        String watch = "watch -b carts --until-complete";
+
+        assertThat(exitCodeInto(pipe, watch + " --cursor-file cursor")).isEqualTo(2);
+        assertThat(cursor).doesNotExist();
+        assertThat(exitCodeInto(pipe, watch)).isZero();
+        assertThat(exitCodeInto(pipe, watch + " --cursor-file cursor --allow-pipe"))
+                .isZero();
+        assertThat(exitCodeInto(pipe, watch + " --cursor-file cursor -- true")).isZero();
+        assertThat(exitCodeInto(Files.createFile(folder.resolve("file")), watch + " --cursor-file other --existing"))
+                .isZero();
+    }
+
+    @Test
+    void onlyItsOwnerCanReadARedirectedExport() throws IOException {
+        Path file = Files.createFile(folder.resolve("file"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(exitCodeInto(file, "export -b default")).isZero();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+    }
+
+    private int exitCodeInto(Path output, String command) {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+        Map<String, String> environment = Run.patient(Map.of("KVCTL_ENDPOINTS", node.endpoint()));
+        return Kvctl.run(
+                new Terminal(
+                        InputStream.nullInputStream(),
+                        nowhere,
+                        nowhere,
+                        environment,
+                        folder,
+                        false,
+                        () -> false,
+                        output),
+                command.split(" "));
     }
 
     private Run watch(String more) {

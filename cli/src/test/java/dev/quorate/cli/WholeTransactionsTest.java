@@ -247,14 +247,14 @@ class WholeTransactionsTest {
     @Test
     @Tag("full")
     void anAdminWhoDoesNotReachTheAdminPortGetsNoSuccess() throws IOException {
-        source.admin = true;
+
         try (FakeBuckets gone = new FakeBuckets()) {
             source.adminAddress = gone.endpoint();
         }
         Run made = create("mon --metrics-file backup.prom");
 
         assertThat(made.exitCode()).isEqualTo(9);
-        assertThat(made.err()).contains("lacks the users and settings");
+        assertThat(made.err()).contains("lacks the users, indexes and settings");
         assertThat(folder.resolve("backup.prom")).doesNotExist();
         assertThat(restored("mon")).containsExactly("a");
     }

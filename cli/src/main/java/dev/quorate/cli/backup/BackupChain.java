@@ -125,8 +125,13 @@ record BackupChain(List<Backup> backups) {
         return pieces.flatMap(piece -> piece.buckets().stream()).collect(Collectors.toSet());
     }
 
+    /** The keys of which a backup lacks siblings. */
+    long partialKeys() {
+        return backups.stream().mapToLong(Backup::partialKeys).sum();
+    }
+
     void warnOfMissingData(Consumer<String> messages) {
-        long partialKeys = backups.stream().mapToLong(Backup::partialKeys).sum();
+        long partialKeys = partialKeys();
         if (partialKeys > 0) {
             messages.accept("warning: siblings of " + Quantities.count(partialKeys, "key") + " were not backed up");
         }

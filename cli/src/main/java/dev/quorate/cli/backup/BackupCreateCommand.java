@@ -19,7 +19,6 @@ import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.kv.v1.Consistency;
-import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
@@ -48,11 +47,11 @@ import picocli.CommandLine.Parameters;
         description = "Write all keys, buckets and users into a folder.",
         footer = {
             "",
-            "Each key is read from R owners, with all its siblings and their expiry. Different keys are read at"
+            "Each key is read from enough owners to find every acknowledged write, with all its siblings and their expiry. Different keys are read at"
                     + " different moments, but the backup holds each transaction wholly or not at all. For that it may pause"
                     + " transactions at its end, usually for less than a second. The right 'read *' is enough for the keys; users, indexes and most settings of buckets need an"
                     + " administrator. If the command stops early, the same command continues. Exits with 9 if siblings of a key are missing, if it cannot get whole transactions,"
-                    + " or if an administrator does not reach the admin addresses.",
+                    + " if a bucket is dropped meanwhile, or if it cannot save what needs an administrator.",
             "",
             "With --since, it saves only the changes of each bucket that has a change feed, and the other buckets in full.",
             "",
@@ -76,7 +75,8 @@ final class BackupCreateCommand extends KvctlCommand {
 
     @Option(
             names = "--allow-missing-nodes",
-            description = "Finish an increment while nodes are down. Changes that only they hold go into the next one.")
+            description =
+                    "Finish an increment while nodes are down. Changes that only they hold go into the next one. A bucket whose R + W is not above N is read from only R owners.")
     private boolean allowMissingNodes;
 
     @Option(
@@ -86,8 +86,15 @@ final class BackupCreateCommand extends KvctlCommand {
     private boolean allowsPartial;
 
     @Option(
+            names = "--allow-keys-only",
+            description =
+                    "Succeed without the users, the indexes and the settings that only an administrator can save.")
+    private boolean allowsKeysOnly;
+
+    @Option(
             names = "--all-replicas",
-            description = "Read each key from all its owners, which must all be up. Default: from R of them.")
+            description =
+                    "Read each key from all its owners, which must all be up. Default: from R of them, or more if R + W is not above N.")
     private boolean allReplicas;
 
     @Option(
@@ -128,11 +135,11 @@ final class BackupCreateCommand extends KvctlCommand {
         ZstdLibrary.load(terminal());
         List<Endpoint> endpoints = Endpoint.of(options());
         Timestamp start = now();
-        GetTopologyResponse cluster = cluster(endpoints);
-        whole = !allowsPartial && Levels.countLocks(cluster.getTopology());
-        Manifest fresh = describe(start, cluster.getTopology(), endpoints, parent);
+        Topology cluster = topology(endpoints);
+        whole = !allowsPartial && Levels.countLocks(cluster);
+        Manifest fresh = describe(start, cluster, endpoints, parent);
         Backup backup;
-        List<String> torn;
+        List<Bucket> dropped;
         try (UnfinishedBackup unfinished = UnfinishedBackup.open(folder, fresh, firstCounts(fresh, endpoints))) {
             Backup before = unfinished.soFar();
             BucketSelection.requireSame(before.manifest(), fresh);
@@ -164,7 +171,7 @@ final class BackupCreateCommand extends KvctlCommand {
                     throw new CommandFailure(failure.exitCode(), failure.text(), nextStep(failure, fresh), failure);
                 }
                 requireSameBuckets(unfinished.soFar().manifest(), atEnd.buckets());
-                torn = droppedWithTransactions(unfinished.soFar().manifest(), atEnd);
+                dropped = dropped(unfinished.soFar().manifest(), atEnd);
                 backup = unfinished.finish(completed(unfinished.soFar().manifest(), atEnd));
                 end.releaseFeeds();
             }
@@ -178,16 +185,21 @@ final class BackupCreateCommand extends KvctlCommand {
                     e);
         }
         report(backup, parent, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
-        boolean lacksCatalog = cluster.getAdmin() && !backup.manifest().getByAdmin();
+        boolean lacksCatalog = !backup.manifest().getByAdmin() && !allowsKeysOnly;
         if (lacksCatalog) {
-            say("the backup has all keys, but lacks the users and settings that an admin saves: run kvctl where it"
-                    + " reaches the nodes' admin addresses, and back up again");
+            say(
+                    "the backup has all keys, but lacks the users, indexes and settings that an admin saves: back up again as an admin who"
+                            + " reaches the nodes' admin addresses. If the keys are enough, add --allow-keys-only");
         }
+        // Nothing can tell any more what transactions wrote to these buckets during the scans.
+        List<String> torn = BucketSelection.names(dropped.stream()
+                .filter(bucket -> whole && Backup.isLinearizable(bucket))
+                .toList());
         if (!torn.isEmpty()) {
             say("the backup may hold a part of a transaction, because " + String.join(", ", torn)
                     + " was dropped before its end: keep it for those keys, and back up again");
         }
-        if (backup.partialKeys() > 0 || lacksCatalog || !torn.isEmpty()) {
+        if (backup.partialKeys() > 0 || lacksCatalog || !dropped.isEmpty()) {
             return ExitCode.PARTIAL;
         }
         if (metrics != null) {
@@ -196,18 +208,16 @@ final class BackupCreateCommand extends KvctlCommand {
         return ExitCode.OK;
     }
 
-    /** Nothing can tell any more what transactions wrote to these buckets during the scans. */
-    private List<String> droppedWithTransactions(Manifest begun, Catalog now) {
-        return BucketSelection.names(begun.getBucketsList().stream()
-                .filter(bucket -> whole && Backup.isLinearizable(bucket))
+    private static List<Bucket> dropped(Manifest begun, Catalog now) {
+        return begun.getBucketsList().stream()
                 .filter(bucket -> now.buckets().stream().noneMatch(present -> present.getId() == bucket.getId()))
-                .toList());
+                .toList();
     }
 
-    private GetTopologyResponse cluster(List<Endpoint> endpoints) {
+    private Topology topology(List<Endpoint> endpoints) {
         try (ClusterConnection cluster =
                 new ClusterConnection(endpoints, options().timeout())) {
-            return cluster.topologyAndCaller();
+            return cluster.topology();
         }
     }
 
@@ -309,10 +319,10 @@ final class BackupCreateCommand extends KvctlCommand {
         }
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
-            if (!allReplicas && settings.getR() + settings.getW() <= bucket.getN()) {
+            if (!allReplicas && allowMissingNodes && BucketSelection.readsMayMissWrites(bucket)) {
                 say("warning: the backup may miss acknowledged writes to " + bucket.getName() + ": R=" + settings.getR()
                         + " plus W=" + settings.getW() + " is not above N=" + bucket.getN()
-                        + ". --all-replicas prevents that");
+                        + ", and --allow-missing-nodes reads only R owners");
             }
         }
         Manifest.Builder fresh = Manifest.newBuilder()
@@ -360,8 +370,14 @@ final class BackupCreateCommand extends KvctlCommand {
     private void read(
             HashRange range, ScanRequest.Builder request, List<Endpoint> endpoints, UnfinishedBackup unfinished)
             throws IOException, InterruptedException {
-        if (allReplicas) {
-            request.getOptionsBuilder().setConsistency(Consistency.CONSISTENCY_ALL);
+        Consistency consistency = allReplicas
+                ? Consistency.CONSISTENCY_ALL
+                : allowMissingNodes
+                        ? Consistency.CONSISTENCY_UNSPECIFIED
+                        : BucketSelection.consistencyOf(
+                                request.getBucket(), unfinished.soFar().manifest());
+        if (consistency != Consistency.CONSISTENCY_UNSPECIFIED) {
+            request.getOptionsBuilder().setConsistency(consistency);
         }
         try (RotatingConnection cluster = connect(endpoints)) {
             do {
@@ -388,12 +404,10 @@ final class BackupCreateCommand extends KvctlCommand {
                 .keySet()
                 .forEach(name ->
                         buckets.put(name, Bucket.newBuilder().setName(name).build()));
-        for (Bucket bucket : begun.getBucketsList()) {
-            buckets.put(bucket.getName(), bucket);
-            if (now.buckets().stream().noneMatch(present -> present.getId() == bucket.getId())) {
-                say("warning: " + bucket.getName()
-                        + " was dropped meanwhile; the backup has only the keys that were read before");
-            }
+        begun.getBucketsList().forEach(bucket -> buckets.put(bucket.getName(), bucket));
+        for (Bucket bucket : dropped(begun, now)) {
+            say("warning: " + bucket.getName()
+                    + " was dropped meanwhile; the backup has only the keys that were read before");
         }
         SortedSet<String> omitted = new TreeSet<>(begun.getOmittedBucketsList());
         for (Bucket bucket : now.buckets()) {

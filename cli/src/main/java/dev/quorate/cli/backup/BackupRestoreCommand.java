@@ -28,6 +28,7 @@ import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.backup.v1.Manifest;
+import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ import picocli.CommandLine.Parameters;
                     + " replicas of its cluster gets all of this one. Siblings stay"
                     + " siblings, and values keep their time of expiry. A bucket that exists gets the settings of the backup, and each change is printed."
                     + " Without --bucket it also adds the users that the cluster lacks, with"
-                    + " their tokens. After the last key, it creates the indexes that are missing, and waits for their builds."
+                    + " their tokens, unless the backup is of this cluster, which has removed them since. After the last key, it creates the indexes that are missing, and waits for their builds."
                     + " If the command stops early, the same command continues. Exits with 9 if some keys were not written, or a build stands still.",
             "",
             "Examples:",
@@ -79,6 +80,15 @@ final class BackupRestoreCommand extends KvctlCommand {
 
     @Option(names = "--no-users", description = "Add no users.")
     private boolean noUsers;
+
+    @Option(
+            names = "--users",
+            description =
+                    "Add the missing users also to the cluster of the backup, although their tokens may have leaked.")
+    private boolean withUsers;
+
+    @Option(names = "--only-users", description = "As --users, and restore no bucket.")
+    private boolean onlyUsers;
 
     @Option(
             names = "--resume",
@@ -111,16 +121,29 @@ final class BackupRestoreCommand extends KvctlCommand {
         Workers workers = new Workers(pace.threads(HashRange.COUNT), this::say);
         CommandFailure.require(as == null || chosen.size() == 1, "--as needs exactly one --bucket");
         CommandFailure.require(resume || !allOwners, "--all-owners needs --resume");
+        CommandFailure.require(
+                !(withUsers || onlyUsers) || (chosen.isEmpty() && !noUsers),
+                "--users and --only-users exclude --bucket and --no-users");
         if (as != null) {
             BucketChanges.checkName(as);
         }
         BackupChain chain = BackupChain.open(terminal().workingDirectory(), folders);
         Backup backup = chain.last();
+        long unconfirmed;
         ZstdLibrary.load(terminal());
         List<Endpoint> endpoints = Endpoint.of(options());
         try (AdminConnection admin = AdminConnection.of(endpoints, options().timeout())) {
+            if (onlyUsers) {
+                reportUsers(addUsers(admin, backup.manifest(), false));
+                return ExitCode.OK;
+            }
+            // Before this run changes the ring.
+            boolean usersWereRemoved = !withUsers && isLaterStateOf(backup.manifest(), admin.topology());
             chooseTargets(backup.manifest(), BucketChanges.list(admin));
             targets.values().forEach(RestoreTarget::requireType);
+            if (!keepSettings) {
+                targets.values().forEach(RestoreTarget::requireLocal);
+            }
             targets.values().forEach(target -> indexes.plan(target.saved(), target.name(), admin.topology()));
             if (!backup.holdsWholeTransactions()) {
                 TornTransactions.note(
@@ -172,11 +195,12 @@ final class BackupRestoreCommand extends KvctlCommand {
                                 workers,
                                 journal,
                                 () -> "so far, of " + all + ": " + total.line("written") + pace.remark());
-                long unconfirmed = writer.settle(endpoints, options().timeout());
+                unconfirmed = writer.settle(endpoints, options().timeout());
                 for (Bucket bucket : reconfigured(buckets)) {
                     pace.patiently(() -> BucketChanges.update(admin, bucket.getName(), bucket.getSettings()));
                 }
-                List<String> users = chosen.isEmpty() && !noUsers ? addUsers(admin, backup.manifest()) : List.of();
+                List<String> users =
+                        chosen.isEmpty() && !noUsers ? addUsers(admin, backup.manifest(), usersWereRemoved) : List.of();
                 indexes.create(admin, pace, this::say);
                 if (unconfirmed > 0 && total.isComplete()) {
                     journal.finish();
@@ -194,7 +218,12 @@ final class BackupRestoreCommand extends KvctlCommand {
             }
             indexes.awaitReady(admin, options(), pace, this::say);
         }
-        return total.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
+        return total.isComplete() && unconfirmed == 0 && chain.partialKeys() == 0 ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    /** A cluster that was founded anew from its bootstrap files has the same id, and an earlier ring. */
+    private static boolean isLaterStateOf(Manifest backup, Topology cluster) {
+        return cluster.getClusterId().equals(backup.getClusterId()) && cluster.getEpoch() >= backup.getRingVersion();
     }
 
     /** A linearizable bucket has no stray siblings to remove, and its changes would undo what clients have written since the restore. */
@@ -320,8 +349,13 @@ final class BackupRestoreCommand extends KvctlCommand {
         return new RotatingConnection(endpoints, options().timeout(), pace);
     }
 
-    /** Users that exist stay as they are: their tokens may have been revoked for a reason. Anonymous is left out, because it would open a closed cluster. */
-    private List<String> addUsers(AdminConnection admin, Manifest manifest) throws InterruptedException {
+    /**
+     * Users that exist stay as they are: their tokens may have been revoked for a reason. Anonymous is left out, because it would open a closed cluster.
+     *
+     * @param wereRemoved whether an operator has removed the users that the cluster lacks, so that they are only named
+     */
+    private List<String> addUsers(AdminConnection admin, Manifest manifest, boolean wereRemoved)
+            throws InterruptedException {
         for (Link link : pace.patiently(() -> admin.call(Stubs::listLinks)).getLinksList()) {
             if (link.getFollowsUsers()) {
                 say("no users were restored: this cluster takes them from " + link.getName());
@@ -340,11 +374,25 @@ final class BackupRestoreCommand extends KvctlCommand {
                 }
             } else if (present.contains(user.getName())) {
                 say("the user " + user.getName() + " exists, and keeps its rights and tokens");
+            } else if (wereRemoved) {
+                say(
+                        "the user " + user.getName()
+                                + " was removed since the backup, and stays so. To add all such users with their former tokens, repeat the command with --only-users");
             } else {
                 added.add(pace.patiently(() -> Catalog.put(admin, user)).getName());
             }
         }
         return added;
+    }
+
+    private void reportUsers(List<String> users) {
+        if (options().json()) {
+            JsonObject json = new JsonObject();
+            json.add("users", Json.strings(users));
+            printJson(json);
+        } else {
+            printLine(Quantities.count(users.size(), "user") + " added");
+        }
     }
 
     private void report(Backup backup, List<String> users, long unconfirmed) {

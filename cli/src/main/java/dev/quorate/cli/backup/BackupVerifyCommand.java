@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         description = "Read a whole backup, and compare it with its digests and counts.",
         footer = {
             "",
-            "Contacts no node. Exits with 1 if a file is missing or damaged, with 6 if the backup is unfinished or the chain has a gap."
+            "Contacts no node. Exits with 1 if a file is missing or damaged, with 6 if the backup is unfinished or the chain has a gap, and with 9 if it was made without some siblings."
         })
 final class BackupVerifyCommand extends KvctlCommand {
     @Parameters(paramLabel = "FOLDER", arity = "1..*", description = BackupChain.FOLDERS)
@@ -45,7 +45,7 @@ final class BackupVerifyCommand extends KvctlCommand {
             chain.backups().forEach(this::describe);
             chain.warnOfMissingData(this::say);
         }
-        return ExitCode.OK;
+        return chain.partialKeys() == 0 ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     private void describe(Backup backup) {

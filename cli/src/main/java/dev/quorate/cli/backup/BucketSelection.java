@@ -4,6 +4,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Manifest;
+import dev.quorate.proto.kv.v1.Consistency;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -73,15 +74,42 @@ final class BucketSelection {
         }
     }
 
+    static boolean readsMayMissWrites(Bucket bucket) {
+        return bucket.getSettings().getR() + bucket.getSettings().getW() <= bucket.getN();
+    }
+
+    /**
+     * The lowest consistency with which a scan finds every acknowledged write.
+     *
+     * @param scanned empty for all buckets
+     */
+    static Consistency consistencyOf(String scanned, Manifest begun) {
+        List<Bucket> buckets = begun.getBucketsList().stream()
+                .filter(bucket -> scanned.isEmpty() || bucket.getName().equals(scanned))
+                .toList();
+        if (buckets.stream().noneMatch(BucketSelection::readsMayMissWrites)) {
+            return Consistency.CONSISTENCY_UNSPECIFIED;
+        }
+        return buckets.stream()
+                        .allMatch(bucket ->
+                                bucket.getN() / 2 + 1 + bucket.getSettings().getW() > bucket.getN())
+                ? Consistency.CONSISTENCY_QUORUM
+                : Consistency.CONSISTENCY_ALL;
+    }
+
     /** How to get a backup of the other buckets while a node is down; empty if leaving buckets out would not help. */
     static String adviceWithoutANode(Manifest begun) {
         List<String> fragile = names(begun.getBucketsList().stream()
-                .filter(bucket -> bucket.getSettings().getR() == bucket.getN())
+                .filter(bucket -> bucket.getSettings().getR() == bucket.getN()
+                        || consistencyOf(bucket.getName(), begun) == Consistency.CONSISTENCY_ALL)
                 .toList());
+        String withFewer = begun.getBucketsList().stream().anyMatch(BucketSelection::readsMayMissWrites)
+                ? ". With --allow-missing-nodes, it reads only R owners, and may miss writes where R + W is not above N"
+                : "";
         return fragile.isEmpty() || fragile.size() == begun.getBucketsCount()
-                ? ""
+                ? withFewer
                 : ". Reads of " + String.join(", ", fragile)
                         + " need every replica; to back up the other buckets while a node is down, name a new folder and add --exclude "
-                        + String.join(",", fragile);
+                        + String.join(",", fragile) + withFewer;
     }
 }

@@ -111,6 +111,18 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         }
     }
 
+    /** A link could carry the keys of a local bucket out of their region, and nothing calls them back. */
+    void requireLocal() {
+        if (present != null
+                && saved.getSettings().getLocal()
+                && !present.getSettings().getLocal()) {
+            throw CommandFailure.precondition(
+                    name + " is local in the backup, but not here, so links could carry its keys; nothing was written",
+                    "run 'kvctl bucket set " + name
+                            + " --local' first; or add --keep-settings to let links carry them");
+        }
+    }
+
     /**
      * Keys that were saved without a separator may go into a bucket with one, if they all fit it. Long sort keys need a level.
      *
@@ -152,9 +164,7 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
      */
     Bucket prepare(AdminConnection admin, int formerReplicas, boolean keepSettings, Consumer<String> messages) {
         Bucket bucket = present == null ? create(admin, formerReplicas) : present;
-        if (saved.getSettings().getLocal() && !bucket.getSettings().getLocal()) {
-            messages.accept("warning: " + name + " exists and is not local, so links may carry the restored keys");
-        }
+
         BucketSettings.Builder settings = saved.getSettings().toBuilder().clearLocal();
         if (bucket.getN() != saved.getN()) {
             settings.clearR().clearW();

@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
             "Concurrent values stay siblings, and values that expire keep their time of expiry; others get"
                     + " the default expiry of TO, if it has one. Keys that TO holds with the same values and expiries are not"
                     + " written again, so the command is safe to repeat. It deletes no key, and is no snapshot: it may"
-                    + " miss writes that are made while it runs.",
+                    + " miss writes that are made while it runs. Without --overwrite, it replaces no write that clients make in TO meanwhile.",
             "",
             "After the last key, a linearizable TO gets those indexes of FROM that it lacks, except with --undelete. The command waits for their builds, and exits with 9 if one stands still.",
             "",
@@ -88,6 +88,9 @@ final class BucketCopyCommand extends KvctlCommand {
             paramLabel = "KEY",
             description = "Only keys that begin with this text. For one partition key, end it with the separator.")
     private @Nullable String prefix;
+
+    @Option(names = WidePrefix.OPTION, description = WidePrefix.OPTION_HELP)
+    private boolean widePrefix;
 
     @Mixin
     private PartitionOption partition;
@@ -134,6 +137,12 @@ final class BucketCopyCommand extends KvctlCommand {
             description =
                     "FROM is a restored backup of TO: copy only the keys that TO lacks, and give no value the default expiry. A linearizable TO goes on with its own versions.")
     private boolean undelete;
+
+    @Option(
+            names = "--no-writers",
+            description =
+                    "Below level 12, for a TO of the type latest or counter: confirm that no client writes to it during the copy.")
+    private boolean noWriters;
 
     @Option(
             names = "--all-owners",
@@ -193,9 +202,6 @@ final class BucketCopyCommand extends KvctlCommand {
             TimedTopology sourceCluster = topology(sourceNodes);
             ByteString beginning = beginning(sourceCluster.topology());
             OtherValues policy = undelete ? OtherValues.FILL : overwrite ? OtherValues.OVERWRITE : OtherValues.KEEP;
-            planIndexes(sourceCluster, sourceNodes, targetCluster, targetNodes);
-            BulkBucket copy = new BulkBucket(prepare(sourceCluster, targetCluster, targetNodes));
-            PageCopier copier = new PageCopier(writer, BulkTarget.ofCopy(targetCluster, copy, policy), tally);
             // If FROM is not listed, the scan's error says why.
             Topology.Bucket original = Objects.requireNonNullElse(
                     sourceCluster.bucket(from),
@@ -203,7 +209,13 @@ final class BucketCopyCommand extends KvctlCommand {
             List<WidePrefix> wide = original.getSeparator().isEmpty()
                     ? WidePrefix.find(beginning, targetCluster.topology(), to::equals)
                     : WidePrefix.find(beginning, sourceCluster.topology(), from::equals);
-            wide.forEach(each -> say(each.warning()));
+            if (!wide.isEmpty() && !widePrefix) {
+                throw wide.get(0).refusal();
+            }
+            requireSafeBesideWriters(targetCluster, policy);
+            planIndexes(sourceCluster, sourceNodes, targetCluster, targetNodes);
+            BulkBucket copy = new BulkBucket(prepare(sourceCluster, targetCluster, targetNodes));
+            PageCopier copier = new PageCopier(writer, BulkTarget.ofCopy(targetCluster, copy, policy), tally);
             ByteString counts = quiet.watch(source, sourceCluster.topology(), List.of(from), "a copy", this::say);
             if (resume == null && !counts.isEmpty()) {
                 passOn(counts, arguments);
@@ -242,33 +254,43 @@ final class BucketCopyCommand extends KvctlCommand {
                 || !isSuccessor(original, target.bucket(to))) {
             return;
         }
-        List<Bucket> originals = bucketsForAdmins(sourceNodes, from, source.callerIsAdmin());
-        if (originals != null) {
-            Bucket described = BucketChanges.named(originals, from);
-            if (described.getIndexesCount() > 0) {
-                var unused = bucketsForAdmins(targetNodes, to, true);
-                indexes.plan(described, to, target.topology());
-            }
+        Bucket described = BucketChanges.named(bucketsForAdmins(sourceNodes, from), from);
+        if (described.getIndexesCount() > 0) {
+            var unused = bucketsForAdmins(targetNodes, to);
+            indexes.plan(described, to, target.topology());
         }
     }
 
-    /** Null for a user who is no administrator there, or does not reach the admin addresses. If they are {@code needed}, the command fails instead. */
-    private @Nullable List<Bucket> bucketsForAdmins(List<Endpoint> nodes, String bucket, boolean needed) {
+    /** Fails for a user who is no administrator there, or does not reach the admin addresses. */
+    private List<Bucket> bucketsForAdmins(List<Endpoint> nodes, String bucket) {
         try (AdminConnection admin = AdminConnection.of(nodes, options().timeout())) {
             return BucketChanges.list(admin);
         } catch (CommandFailure failure) {
             if (failure.exitCode() != ExitCode.DENIED && failure.exitCode() != ExitCode.CANNOT_CONNECT) {
                 throw failure;
             }
-            if (needed) {
-                throw new CommandFailure(
-                        failure.exitCode(),
-                        "nothing was written, because the indexes of " + bucket + " cannot be read: " + failure.text(),
-                        "copy as an admin of both clusters who reaches their admin addresses, or add --no-indexes",
-                        failure);
-            }
-            say("warning: no indexes are copied, because those of " + bucket + " cannot be read: " + failure.text());
-            return null;
+            throw new CommandFailure(
+                    failure.exitCode(),
+                    "nothing was written, because the indexes of " + bucket + " cannot be read: " + failure.text(),
+                    "copy as an admin of both clusters who reaches their admin addresses, or add --no-indexes",
+                    failure);
+        }
+    }
+
+    /** It fails with the exit code of a node's NOT_BUILT. */
+    private void requireSafeBesideWriters(TimedTopology target, OtherValues policy) {
+        Topology.Bucket copy = target.bucket(to);
+        if (copy != null
+                && !noWriters
+                && !Levels.allowBackfills(target.topology())
+                && BulkTarget.needsBackfills(TypeName.of(copy.getType()), policy)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "the cluster has level " + target.topology().getLevel() + ", at which a copy into the type "
+                            + TypeName.of(copy.getType()) + " can replace what clients write to " + to
+                            + " meanwhile; nothing was written [NOT_BUILT]",
+                    "upgrade all nodes, and run 'kvctl cluster upgrade'; or stop the writers of " + to
+                            + ", and add --no-writers");
         }
     }
 
@@ -329,7 +351,7 @@ final class BucketCopyCommand extends KvctlCommand {
         if (unconfirmed > 0) {
             say(BulkWriter.warning(unconfirmed, "--all-owners and without --resume"));
         }
-        return tally.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
+        return tally.isComplete() && unconfirmed == 0 ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     private Credentials targetCredentials() {

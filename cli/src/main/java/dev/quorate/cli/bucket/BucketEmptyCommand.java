@@ -29,6 +29,6 @@ final class BucketEmptyCommand extends KvctlCommand {
 
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
-        return delete.run(options(), name, KeySelection.ALL);
+        return delete.run(options(), name, KeySelection.ALL, false);
     }
 }

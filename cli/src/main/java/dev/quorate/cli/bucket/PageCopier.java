@@ -56,9 +56,4 @@ final class PageCopier implements RowListener {
     public void failed(Row row, String cause) {
         tally.failed(row, cause);
     }
-
-    @Override
-    public void warn(Row.Origin origin, String text) {
-        tally.warn(origin, text);
-    }
 }

@@ -31,7 +31,8 @@ public final class BulkDelete {
     @Mixin
     private BulkOptions bulk;
 
-    public ExitCode run(GlobalOptions options, String name, KeySelection selection)
+    /** @param acceptsWidePrefix see {@link WidePrefix} */
+    public ExitCode run(GlobalOptions options, String name, KeySelection selection, boolean acceptsWidePrefix)
             throws IOException, InterruptedException {
         Terminal terminal = options.terminal();
         Pace pace = bulk.pace();
@@ -46,9 +47,12 @@ public final class BulkDelete {
                     "--start and --end need a bucket with a separator, and " + name + " has none; nothing was deleted",
                     "leave them out to delete all keys with the prefix");
         }
-        WidePrefix.find(selection.prefix(), topology.topology(), name::equals)
-                .forEach(wide -> terminal.err().println(wide.warning()));
-        BulkTarget target = BulkTarget.ofImport(topology, bucket);
+        for (WidePrefix wide : WidePrefix.find(selection.prefix(), topology.topology(), name::equals)) {
+            if (!acceptsWidePrefix) {
+                throw wide.refusal();
+            }
+        }
+        BulkTarget target = BulkTarget.ofImport(topology, bucket, true);
         Supplier<RotatingConnection> connections = () -> new RotatingConnection(endpoints, options.timeout(), pace);
         Tally tally = new Tally(terminal.err()::println);
         AtomicLong found = new AtomicLong();

@@ -4,7 +4,6 @@ import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.terminal.TypeName;
 import java.time.Instant;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** A bucket that one command writes, with the rules of that command. Its factories are the only place where imports, copies and restores differ. */
 public final class BulkTarget {
@@ -13,7 +12,6 @@ public final class BulkTarget {
     private final OtherValues policy;
     private final CopyWrites writes;
     private final Comparison comparison;
-    private final AtomicLong checkedLifeSeconds = new AtomicLong();
 
     private BulkTarget(
             TimedTopology cluster,
@@ -24,15 +22,35 @@ public final class BulkTarget {
         this.cluster = cluster;
         this.bucket = bucket;
         this.policy = policy;
-        this.writes = new CopyWrites(bucket, longLife, permanent);
+        this.writes = new CopyWrites(
+                bucket,
+                longLife,
+                permanent,
+                needsBackfills(bucket.type(), policy) && Levels.allowBackfills(cluster.topology()));
         this.comparison = new Comparison(
                 bucket.type() == TypeName.linearizable ? 1 : 1000,
                 policy == OtherValues.KEEP && !permanent && bucket.expiresByDefault());
     }
 
-    /** For imports, and for deletes of many keys. */
-    static BulkTarget ofImport(TimedTopology cluster, BulkBucket bucket) {
-        return new BulkTarget(cluster, bucket, OtherValues.MIRROR, CopyWrites.LongLife.CUT, false);
+    /** Whether an ordinary put could replace a concurrent write that the policy has to keep. In the other types, its context prevents that. */
+    public static boolean needsBackfills(TypeName type, OtherValues policy) {
+        return (type == TypeName.latest || type == TypeName.counter)
+                && (policy == OtherValues.FILL || policy == OtherValues.KEEP);
+    }
+
+    /**
+     * For imports, and for deletes of many keys.
+     *
+     * @param cutsLives whether a value may end earlier than its row says, at the bucket's maximum TTL
+     */
+    static BulkTarget ofImport(TimedTopology cluster, BulkBucket bucket, boolean cutsLives) {
+        boolean refuses = !cutsLives && bucket.expiresByDefault();
+        return new BulkTarget(
+                cluster,
+                bucket,
+                OtherValues.MIRROR,
+                refuses ? CopyWrites.LongLife.REFUSED : CopyWrites.LongLife.CUT,
+                false);
     }
 
     /** {@link OtherValues#FILL} brings deleted keys back as they were, so it gives no value the default TTL. */
@@ -69,14 +87,5 @@ public final class BulkTarget {
     /** By the cluster's time. */
     Instant now() {
         return cluster.now();
-    }
-
-    /** Whether nodes may have cut this life without an error, and it is the first or over a minute longer than all that were asked about before. */
-    boolean needsCheckOfLife(long lifeSeconds) {
-        long checked = checkedLifeSeconds.get();
-        return writes.longLife() == CopyWrites.LongLife.CUT
-                && !writes.permanent()
-                && (checked == 0 || lifeSeconds > checked + 60)
-                && checkedLifeSeconds.compareAndSet(checked, lifeSeconds);
     }
 }

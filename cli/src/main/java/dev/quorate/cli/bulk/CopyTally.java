@@ -79,11 +79,6 @@ public final class CopyTally implements RowListener {
         messages.accept("failed: " + new Key(row.key()) + ": " + cause);
     }
 
-    @Override
-    public void warn(Row.Origin origin, String text) {
-        messages.accept("warning: " + origin + ": " + text);
-    }
-
     public boolean hasDifferent() {
         return different > 0;
     }

@@ -23,8 +23,9 @@ import java.util.Map;
  * The writes that give a key the values of its row, in a bucket of one type.
  *
  * @param permanent whether a value without an expiry stays without one; otherwise it gets the bucket's default TTL
+ * @param backfills whether puts lose against all concurrent writes, and are refused if the key has a value (rules.md T6)
  */
-record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent) {
+record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boolean backfills) {
 
     /** What nodes do with a value that would exceed the bucket's longest life. */
     enum LongLife {
@@ -75,7 +76,7 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent) {
         boolean shortens = bucket.type() == TypeName.linearizable
                 && held.getSiblingsList().stream()
                         .anyMatch(present -> present.hasExpireTime() && Comparison.endsLater(present, value));
-        WriteOptions.Builder options = options(value, shortens);
+        WriteOptions.Builder options = options(value, shortens).setBackfill(backfills);
         return PutRequest.newBuilder()
                 .setBucket(bucket.name())
                 .setKey(key)

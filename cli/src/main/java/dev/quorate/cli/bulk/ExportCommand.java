@@ -114,6 +114,7 @@ public final class ExportCommand extends KvctlCommand {
         partition.refuseWith("--all-buckets", allBuckets);
         Pace pace = bulk.pace();
         if (file.equals("-")) {
+            protectOutput();
             try {
                 export(new CheckedOutput(terminal().out()), pace);
                 say(line());

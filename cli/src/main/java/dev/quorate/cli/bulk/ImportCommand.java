@@ -10,6 +10,7 @@ import dev.quorate.cli.connect.RotatingConnection;
 import dev.quorate.cli.connect.TimedTopology;
 import dev.quorate.cli.rows.FileOptions;
 import dev.quorate.cli.rows.FileSource;
+import dev.quorate.cli.rows.Hazard;
 import dev.quorate.cli.rows.RedisSource;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.rows.RowSink;
@@ -25,10 +26,11 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,6 +47,8 @@ import picocli.CommandLine.Parameters;
             "Each row replaces what its key holds, so the later of two rows wins, and the command is safe to repeat. A row that has expired leaves its key absent. Files may be compressed with gzip.",
             "",
             "A row that cannot be stored is reported with its line. The others are stored, and the exit code is 9.",
+            "",
+            "If rows may be misread, replace each other or lose data, the import stops with exit code 2, and names the option that chooses. It checks files before its first write. A pipe can be read only once, so the rows before that line are stored.",
             "",
             "Examples:",
             "  kvctl import carts.jsonl.gz --bucket carts",
@@ -87,6 +91,13 @@ public final class ImportCommand extends KvctlCommand {
     private boolean allowStale;
 
     @Option(
+            names = "--accept",
+            paramLabel = "HAZARD",
+            split = ",",
+            description = "Go on in spite of these hazards, which otherwise stop the import: ${COMPLETION-CANDIDATES}.")
+    private Set<Hazard> accepted = EnumSet.noneOf(Hazard.class);
+
+    @Option(
             names = "--dry-run",
             description = "Check all rows against the cluster's buckets and limits, and write nothing.")
     private boolean dryRun;
@@ -116,6 +127,7 @@ public final class ImportCommand extends KvctlCommand {
 
     private final Tally tally = new Tally(this::say);
     private long unconfirmed;
+    private boolean mayRefuseLongLives;
 
     private interface Source {
         void read(RowSink sink) throws InterruptedException;
@@ -126,11 +138,12 @@ public final class ImportCommand extends KvctlCommand {
         checkOptions();
         Pace pace = bulk.pace();
         if (from == null) {
-            store(new FileSource(files.isEmpty() ? List.of("-") : files, fileOptions, terminal())::read, pace);
+            FileSource source = new FileSource(files.isEmpty() ? List.of("-") : files, fileOptions, terminal());
+            store(source::readFiles, source::read, pace);
             return report(Map.of());
         }
         RedisSource redis = new RedisSource(from, match, fromCa, allowStale, options());
-        store(redis::read, pace);
+        store(sink -> {}, redis::read, pace);
         return report(redis.otherTypes());
     }
 
@@ -159,7 +172,8 @@ public final class ImportCommand extends KvctlCommand {
         }
     }
 
-    private void store(Source source, Pace pace) throws IOException, InterruptedException {
+    /** @param repeatable those of the rows that can be read twice */
+    private void store(Source repeatable, Source source, Pace pace) throws IOException, InterruptedException {
         List<Endpoint> endpoints = Endpoint.of(options());
         Duration timeout = options().timeout();
         TimedTopology cluster;
@@ -170,13 +184,15 @@ public final class ImportCommand extends KvctlCommand {
         if (chosen != null) {
             fileOptions.useSeparatorOfBucket(Separator.of(chosen.getSeparator()));
         }
-        RowChecks checks = new RowChecks(cluster, bucket, options(), tally);
+        if (!dryRun) {
+            rehearse(repeatable, cluster);
+        }
         BulkWriter writer = new BulkWriter(ReadBack.of(allOwners));
         try (RowWriters writers =
                 new RowWriters(parallel, () -> new RotatingConnection(endpoints, timeout, pace), writer, tally)) {
             Progress.during(terminal(), () -> line() + pace.remark(), () -> {
                 try {
-                    source.read(new Sink(checks, writers, cluster));
+                    source.read(new Sink(cluster, tally, dryRun ? null : writers));
                 } finally {
                     // Also if the input breaks off: then exactly the rows before that line are stored.
                     writers.finish();
@@ -186,14 +202,38 @@ public final class ImportCommand extends KvctlCommand {
         }
     }
 
+    /** Reads the rows once without writing, so that whatever stops the import does so before the first write. Rows that fail are named later. */
+    private void rehearse(Source source, TimedTopology cluster) throws IOException, InterruptedException {
+        Tally checked = new Tally(message -> {});
+        try {
+            Progress.during(
+                    terminal(), () -> Progress.count(checked.total(), "row") + " checked, none imported", () -> {
+                        try {
+                            source.read(new Sink(cluster, checked, null));
+                        } catch (CommandFailure failure) {
+                            // The import itself names those rows, and stops at the same line or before it.
+                            if (checked.of(Outcome.FAILED) <= maxErrors) {
+                                throw failure;
+                            }
+                        }
+                    });
+        } catch (CommandFailure failure) {
+            throw new CommandFailure(
+                    failure.exitCode(), failure.text() + "\nnothing was written", failure.nextStep(), failure);
+        }
+    }
+
     private final class Sink implements RowSink {
+        private final Tally tally;
         private final RowChecks checks;
-        private final RowWriters writers;
+        private final @Nullable RowWriters writers;
         private final Clock clock;
         private final boolean suitsGateway;
 
-        Sink(RowChecks checks, RowWriters writers, TimedTopology cluster) {
-            this.checks = checks;
+        /** @param writers null to write nothing */
+        Sink(TimedTopology cluster, Tally tally, @Nullable RowWriters writers) {
+            this.tally = tally;
+            this.checks = new RowChecks(cluster, bucket, options(), this, tally);
             this.writers = writers;
             this.clock = cluster.clock();
             Topology.Bucket target = cluster.bucket(bucket == null ? "default" : bucket);
@@ -214,11 +254,14 @@ public final class ImportCommand extends KvctlCommand {
 
         @Override
         public void accept(Row row) throws InterruptedException {
-            bulk.awaitTurn();
             BulkTarget target = checks.admit(row);
-            if (target != null && dryRun) {
+            if (writers != null || dryRun) {
+                bulk.awaitTurn();
+            }
+            if (target != null && writers == null) {
                 tally.count(Comparison.living(row.values(), target.now()).isEmpty() ? Outcome.ABSENT : Outcome.WRITTEN);
-            } else if (target != null) {
+            } else if (target != null && writers != null) {
+                mayRefuseLongLives |= target.writes().longLife() == CopyWrites.LongLife.REFUSED;
                 writers.add(target, row);
             }
             limitErrors(row.origin());
@@ -233,6 +276,11 @@ public final class ImportCommand extends KvctlCommand {
         @Override
         public void warn(Row.Origin origin, String text) {
             tally.warn(origin, text);
+        }
+
+        @Override
+        public boolean accepts(Hazard hazard) {
+            return accepted.contains(hazard);
         }
 
         private void limitErrors(Row.Origin origin) {
@@ -271,12 +319,20 @@ public final class ImportCommand extends KvctlCommand {
             otherTypes.forEach(
                     (type, keys) -> printLine(Progress.count(keys, "key") + " of the type " + type + " not imported"));
         }
-        if (Arrays.stream(Outcome.values()).allMatch(outcome -> tally.of(outcome) == 0)) {
+        if (tally.total() == 0) {
             say("warning: the input has no rows");
         }
         if (unconfirmed > 0) {
             say(BulkWriter.warning(unconfirmed, "--all-owners"));
         }
-        return tally.of(Outcome.FAILED) == 0 ? ExitCode.OK : ExitCode.PARTIAL;
+        boolean leftOut = !otherTypes.isEmpty() && !accepted.contains(Hazard.OTHER_TYPES);
+        if (leftOut) {
+            say("keys of other types were left out; if that is intended, add --accept " + Hazard.OTHER_TYPES);
+        }
+        if (tally.of(Outcome.FAILED) > 0 && mayRefuseLongLives) {
+            say("to import rows that expire after the bucket's maximum TTL, and end them earlier, add --accept "
+                    + Hazard.SHORTER_TTL);
+        }
+        return tally.of(Outcome.FAILED) == 0 && unconfirmed == 0 && !leftOut ? ExitCode.OK : ExitCode.PARTIAL;
     }
 }

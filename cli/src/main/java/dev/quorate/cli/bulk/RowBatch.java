@@ -13,7 +13,6 @@ import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
-import dev.quorate.cli.terminal.Lifetimes;
 import dev.quorate.cli.terminal.TypeName;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
@@ -26,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +170,7 @@ final class RowBatch {
         if (!left.isEmpty()) {
             throw failure(left.get(0));
         }
-        checkLongestLife(cluster);
+
         return this;
     }
 
@@ -254,6 +252,9 @@ final class RowBatch {
         } else if (!key.doubtful && holding == (wanted.isEmpty() ? Holding.NOTHING : Holding.EQUAL)) {
             // After an unknown outcome the key is written again, because what the read shows may be on one disk only.
             end(key, wanted.isEmpty() ? Result.EMPTY : Result.SAME);
+        } else if (target.writes().backfills() && holding != Holding.NOTHING) {
+            // No backfill in doubt can replace that value, and the read has brought it to a majority.
+            end(key, holding == Holding.EQUAL ? Result.WRITTEN : Result.KEPT);
         } else if (target.policy().keeps(holding, key.begun)) {
             keep(key, writes);
         } else if (wanted.size() > 1 && target.bucket().holdsOneValue()) {
@@ -471,37 +472,5 @@ final class RowBatch {
                                 ? "; counters need all their owners, so that none is counted twice"
                                 : ""),
                 null);
-    }
-
-    /** Nodes cut an exact expiry to the bucket's longest life without an error, and only administrators may ask for that setting. So a read finds out. */
-    private void checkLongestLife(ClusterConnection cluster) {
-        Row longest = keys.stream()
-                .filter(key -> key.result == Result.WRITTEN)
-                .map(key -> key.row)
-                .max(Comparator.comparingLong(row -> endSeconds(row.values())))
-                .orElse(null);
-        if (longest == null) {
-            return;
-        }
-        long endSeconds = endSeconds(longest.values());
-        if (target.needsCheckOfLife(endSeconds - target.now().getEpochSecond())) {
-            GetRequest request = readOf(longest);
-            List<Sibling> stored =
-                    cluster.call(Effect.READS, stubs -> stubs.kv().get(request)).getSiblingsList();
-            if (!stored.isEmpty() && endSeconds(stored) < endSeconds - 1) {
-                listener.warn(
-                        longest.origin(),
-                        "values expire earlier than their rows say, because the bucket "
-                                + target.bucket().name() + " has a default TTL or a maximum TTL");
-            }
-        }
-    }
-
-    private static long endSeconds(List<Sibling> values) {
-        long latest = 0;
-        for (Sibling value : values) {
-            latest = Math.max(latest, Lifetimes.endSeconds(value));
-        }
-        return latest;
     }
 }

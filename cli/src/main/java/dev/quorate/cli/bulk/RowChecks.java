@@ -1,7 +1,9 @@
 package dev.quorate.cli.bulk;
 
 import dev.quorate.cli.connect.TimedTopology;
+import dev.quorate.cli.rows.Hazard;
 import dev.quorate.cli.rows.Row;
+import dev.quorate.cli.rows.RowSink;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.cli.terminal.Separator;
@@ -29,16 +31,21 @@ final class RowChecks {
     private final int largestRecordBytes;
     private final @Nullable String chosen;
     private final GlobalOptions options;
+    private final RowSink sink;
     private final Tally tally;
     private final Map<String, BulkTarget> targets = new HashMap<>();
     private String firstNamed = "";
 
-    /** @param chosen the bucket for all rows; null for the one that each row names */
-    RowChecks(TimedTopology cluster, @Nullable String chosen, GlobalOptions options, Tally tally) {
+    /**
+     * @param chosen the bucket for all rows; null for the one that each row names
+     * @param sink says which hazards the user accepts
+     */
+    RowChecks(TimedTopology cluster, @Nullable String chosen, GlobalOptions options, RowSink sink, Tally tally) {
         this.cluster = cluster;
         this.largestRecordBytes = cluster.limits().getMaxRecordBytes();
         this.chosen = chosen;
         this.options = options;
+        this.sink = sink;
         this.tally = tally;
     }
 
@@ -65,12 +72,20 @@ final class RowChecks {
             tally.warn(
                     row.origin(),
                     "values get new versions, which may be lower; for fencing numbers, use 'kvctl bucket copy' or a backup");
-        } else if (row.type() == null
-                && bucket.type() == TypeName.set
-                && row.values().size() == 1) {
-            tally.warn(
+        } else if (row.type() == null && bucket.type() == TypeName.set && !row.listsValues()) {
+            Hazard.WHOLE_SETS.stop(
+                    sink,
                     row.origin(),
-                    "each row replaces a whole set; several items of one key belong into the 'siblings' of one row");
+                    "each row replaces a whole set, so only the last row of a key would stay",
+                    "put all items of a key into the 'siblings'  of one row");
+        }
+        if (bucket.expiresByDefault() && row.values().stream().anyMatch(value -> !value.hasExpireTime())) {
+            Hazard.SHORTER_TTL.stop(
+                    sink,
+                    row.origin(),
+                    "the row has no expiry, but its value would expire, because the bucket " + bucket.name()
+                            + " has a default TTL or a maximum TTL",
+                    "import it into a bucket without one");
         }
         return target;
     }
@@ -94,7 +109,8 @@ final class RowChecks {
                                 name,
                                 "choose another with --bucket, or create it: "
                                         + options.inSameCluster("kvctl bucket create " + name
-                                                + (row.type() == null ? "" : " --type " + row.type())))));
+                                                + (row.type() == null ? "" : " --type " + row.type()))),
+                        sink.accepts(Hazard.SHORTER_TTL)));
     }
 
     private @Nullable String refusal(Row row, BulkBucket bucket) {

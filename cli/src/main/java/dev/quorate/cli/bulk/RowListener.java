@@ -18,6 +18,4 @@ public interface RowListener {
     void ended(Row row, Result result);
 
     void failed(Row row, String cause);
-
-    void warn(Row.Origin origin, String text);
 }

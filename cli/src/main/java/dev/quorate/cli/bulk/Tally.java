@@ -3,6 +3,7 @@ package dev.quorate.cli.bulk;
 import dev.quorate.cli.bulk.RowListener.Result;
 import dev.quorate.cli.rows.Row;
 import dev.quorate.cli.terminal.Key;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -50,6 +51,10 @@ final class Tally implements RowListener {
         return counts.get(outcome.ordinal());
     }
 
+    long total() {
+        return Arrays.stream(Outcome.values()).mapToLong(this::of).sum();
+    }
+
     /** For a line of counts; empty if there are none. */
     String part(Outcome outcome, String words) {
         return of(outcome) == 0 ? "" : ", " + of(outcome) + " " + words;
@@ -66,8 +71,7 @@ final class Tally implements RowListener {
     }
 
     /** Prints each text once, with the first row that it applies to. */
-    @Override
-    public synchronized void warn(Row.Origin origin, String text) {
+    synchronized void warn(Row.Origin origin, String text) {
         if (warned.size() <= MOST_WARNINGS && warned.add(text)) {
             messages.accept(
                     warned.size() > MOST_WARNINGS

@@ -302,6 +302,11 @@ public final class ClusterInitCommand extends KvctlCommand {
                     + " replicas. When more nodes wait to join, run: kvctl cluster replicas "
                     + cluster.getWantedReplicas());
         }
+        for (String bucket : cluster.getLinearizableBucketsList()) {
+            say("this cluster has no bucket " + bucket
+                    + ", because no link carries linearizable keys. For one with keys of its own: kvctl bucket create "
+                    + bucket + " --type linearizable");
+        }
         if (showsToken) {
             say("the token of the user 'admin' is shown once, on standard output: keep it in a file");
         }

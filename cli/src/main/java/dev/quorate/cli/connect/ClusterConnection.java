@@ -2,7 +2,6 @@ package dev.quorate.cli.connect;
 
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Topology;
 import io.grpc.ConnectivityState;
 import io.grpc.StatusRuntimeException;
@@ -102,14 +101,7 @@ public final class ClusterConnection implements AutoCloseable {
 
     /** As the first reachable node knows it. Fails if the cluster's level is too low for this kvctl. */
     public Topology topology() {
-        return topologyAndCaller().getTopology();
-    }
-
-    /** As {@link #topology}, with what the node says about the user. */
-    public GetTopologyResponse topologyAndCaller() {
-        GetTopologyResponse answer = call(Effect.READS, Stubs::getTopology);
-        Levels.required(answer.getTopology());
-        return answer;
+        return Levels.required(topologyOfAnyLevel());
     }
 
     Topology topologyOfAnyLevel() {

@@ -33,6 +33,9 @@ public final class Levels {
     /** The level of {@code Feature.INDEXES}. */
     private static final int INDEXES = 12;
 
+    /** The level of {@code Feature.BACKFILLS}. */
+    private static final int BACKFILLS = 12;
+
     private Levels() {}
 
     /**
@@ -82,6 +85,10 @@ public final class Levels {
                             + "; nothing was changed [NOT_BUILT]",
                     "upgrade all nodes, and run: kvctl cluster upgrade");
         }
+    }
+
+    public static boolean allowBackfills(Topology topology) {
+        return topology.getLevel() >= BACKFILLS;
     }
 
     public static boolean countLocks(Topology topology) {

@@ -10,6 +10,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.PartitionOption;
+import dev.quorate.cli.terminal.WidePrefix;
 import dev.quorate.proto.kv.v1.BucketType;
 import java.io.IOException;
 import java.util.List;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "",
             "With --prefix or --partition, it counts the keys and asks before it deletes them. Keys that are written meanwhile may stay. If it stops early, run it again.",
             "",
-            "In a bucket with a separator, end the prefix with it to delete one partition key: chat7 also covers chat70/, and gets a warning.",
+            "In a bucket with a separator, end the prefix with it to delete one partition key: chat7 also covers chat70/, and needs --wide-prefix.",
             "",
             "Examples:",
             "  kvctl del hello",
@@ -46,7 +47,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class DelCommand extends WriteCommand {
     private static final List<String> ONLY_WITH_PREFIX =
-            List.of("--start", "--end", "--yes", "--dry-run", "--rate", "--retries");
+            List.of("--start", "--end", "--yes", "--dry-run", "--rate", "--retries", WidePrefix.OPTION);
     private static final List<String> ONLY_WITH_KEY = List.of(
             "--context", "--if-current", "--consistency", "--w", "--pw", "--mode", "--report", "--return-siblings");
 
@@ -55,6 +56,9 @@ public final class DelCommand extends WriteCommand {
 
     @Option(names = "--prefix", paramLabel = "KEY", description = "Delete all keys that begin with these bytes.")
     private @Nullable String prefix;
+
+    @Option(names = WidePrefix.OPTION, description = WidePrefix.OPTION_HELP)
+    private boolean widePrefix;
 
     @Mixin
     private PartitionOption partition;
@@ -131,7 +135,10 @@ public final class DelCommand extends WriteCommand {
                     "to delete all keys: " + options().inSameCluster("kvctl bucket empty " + bucket()));
         }
         return many.run(
-                options(), bucket(), new KeySelection(beginning.bytes(), bound("--start", start), bound("--end", end)));
+                options(),
+                bucket(),
+                new KeySelection(beginning.bytes(), bound("--start", start), bound("--end", end)),
+                widePrefix);
     }
 
     private ExitCode deleteOne(Key key) {

@@ -7,6 +7,7 @@ import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.KvctlCommand;
@@ -43,6 +44,12 @@ abstract class KeyCommand extends KvctlCommand {
 
     private @Nullable ValueReader values;
     private @Nullable Topology topology;
+    private boolean leftValuesOut;
+
+    @Override
+    protected int statusOf(ExitCode exitCode) {
+        return (exitCode == ExitCode.OK && leftValuesOut ? ExitCode.PARTIAL : exitCode).number();
+    }
 
     final String bucket() {
         if (!RawText.isUtf8(bucket)) {
@@ -130,7 +137,7 @@ abstract class KeyCommand extends KvctlCommand {
         json.addProperty("found", !siblings.isEmpty());
         json.add("siblings", Json.array(siblings, Siblings::json));
         if (response.getPartial()) {
-            json.addProperty("partial", true);
+            markPartial(json);
         }
         if (response.hasTime()) {
             json.addProperty("time", Siblings.text(response.getTime()));
@@ -146,8 +153,15 @@ abstract class KeyCommand extends KvctlCommand {
                 + key.argument();
     }
 
-    /** For an answer without all concurrent values of the key. */
+    /** For the document of a key that lacks some of its concurrent values. The command then exits with 9. */
+    final void markPartial(JsonObject json) {
+        leftValuesOut = true;
+        json.addProperty("partial", true);
+    }
+
+    /** The same for text. */
     final void sayPartial(String bucketName, Key key) {
+        leftValuesOut = true;
         say(key + " holds more concurrent values than fit into one answer: merge these with '"
                 + commandOn("kvctl key resolve", bucketName, key) + " --value TEXT', then read the others");
     }

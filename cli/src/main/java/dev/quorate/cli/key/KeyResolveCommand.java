@@ -123,7 +123,7 @@ public final class KeyResolveCommand extends WriteCommand {
             say(key + " holds more concurrent values, which did not fit into one answer: read them with '"
                     + commandOn("kvctl get", bucket(), key) + "', and resolve them too");
         }
-        return exitCode;
+        return partial ? ExitCode.PARTIAL : exitCode;
     }
 
     private Sibling picked(List<Sibling> siblings) {

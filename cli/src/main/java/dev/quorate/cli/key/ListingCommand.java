@@ -114,7 +114,7 @@ abstract class ListingCommand extends KeyCommand {
         if (!keysOnly) {
             json.add("siblings", Json.array(siblings, Siblings::json));
             if (entry.getPartial()) {
-                json.addProperty("partial", true);
+                markPartial(json);
             }
             json.addProperty("context", ContextToken.text(entry.getContext()));
         }

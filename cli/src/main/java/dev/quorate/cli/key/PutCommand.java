@@ -7,6 +7,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.Lifetimes;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
@@ -32,9 +33,7 @@ import picocli.CommandLine.Parameters;
             "With --context, it replaces exactly the values that the"
                     + " read returned; a value written since then stays as a sibling.",
             "",
-            "With a condition, standard error and -o json say whether the writer is alone: of writers that did"
-                    + " not know of each other, at most one is. A contested write exits with 0, and its value stays as a"
-                    + " sibling.",
+            "Of concurrent writers with a condition, at most one exits with 0. With --if-absent, the others delete their values again and exit with 6, or with 8 if they cannot tell who has won.",
             "",
             "That describes buckets of the type siblings. In a linearizable bucket, conditions are atomic, and the new"
                     + " version and context are printed. A bucket of the type latest keeps the last write, a counter takes"
@@ -65,9 +64,7 @@ public final class PutCommand extends WriteCommand {
 
     @Option(
             names = "--if-absent",
-            description =
-                    "Fail with exit code 6 if R owners know a value, and write nothing if fewer answer. Unless the bucket is linearizable, two"
-                            + " writers at the same time may both succeed.")
+            description = "Fail with exit code 6 if R owners know a value, and write nothing if fewer answer.")
     private boolean ifAbsent;
 
     @Option(names = "--if-current", description = WriteCommand.IF_CURRENT)
@@ -88,7 +85,7 @@ public final class PutCommand extends WriteCommand {
     private @Nullable String expires;
 
     @Override
-    protected ExitCode run() {
+    protected ExitCode run() throws InterruptedException {
         CommandFailure.require(
                 !(ifAbsent && ifCurrent), "--if-absent and --if-current exclude each other; nothing was written");
         Key key = key(argument);
@@ -116,8 +113,11 @@ public final class PutCommand extends WriteCommand {
             if (keepTtl && !ifAbsent) {
                 keepExpiry(cluster, request);
             }
+            if (ifAbsent && bucketType() == BucketType.BUCKET_TYPE_SIBLINGS) {
+                return printAlone(key, new Claim(cluster, request.build()).win());
+            }
             WriteAnswer answer = write(cluster, request.build());
-            return (ifAbsent || ifCurrent) && answer.version() == 0
+            return ifCurrent && answer.version() == 0
                     ? printConditional(key, answer, "this one is its sibling now")
                     : printWritten(key, answer);
         }

@@ -14,6 +14,7 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Key;
 import dev.quorate.cli.terminal.PartitionOption;
 import dev.quorate.cli.terminal.ValueText;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.Consistency;
@@ -25,6 +26,7 @@ import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.sdk.transport.FeedPosition;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +50,7 @@ import picocli.CommandLine.Parameters;
                     + " A key that was deleted or has expired is a line with del and the key. With -o json, each key is one document.",
             "",
             "A COMMAND runs once for each page that has changes, with the lines on its standard input. The cursor moves only"
-                    + " if it exits with 0. A pipe gives no such confirmation, so a reader that crashes loses lines.",
+                    + " if it exits with 0. A pipe gives no such confirmation, so --cursor-file needs a COMMAND, or a file or terminal as standard output.",
             "",
             "Exits with 6 if the bucket has no feed or the cursor has expired, and with 1 if the command fails.",
             "",
@@ -84,6 +86,12 @@ public final class WatchCommand extends KeyCommand {
     private @Nullable Path cursorFile;
 
     @Option(
+            names = "--allow-pipe",
+            description =
+                    "Keep the cursor although standard output is a pipe. If its reader crashes, the lines that it has not handled are lost.")
+    private boolean allowPipe;
+
+    @Option(
             names = "--part",
             paramLabel = "INDEX/COUNT",
             description = "Only one of several equal shares of the keys, for parallel consumers: 0/4 to 3/4.")
@@ -115,6 +123,11 @@ public final class WatchCommand extends KeyCommand {
             throw CommandFailure.usage(
                     "unexpected argument '" + command.get(0) + "'",
                     "name a bucket with --bucket, and write -- before a command");
+        }
+        if (cursorFile != null && command.isEmpty() && !allowPipe && terminal().writesToPipe()) {
+            throw CommandFailure.usage(
+                    "standard output is a pipe, so the cursor would move beyond the lines that a crashed reader has not handled; nothing was read",
+                    "name the reader as the handler of each page: kvctl watch ... -- COMMAND. To accept that loss, add --allow-pipe");
         }
         partition.refuseWith("--prefix", prefix != null);
         ChangesRequest.Builder filters = filters();
@@ -176,6 +189,9 @@ public final class WatchCommand extends KeyCommand {
             }
             ended = untilComplete && page.complete();
             if (file != null) {
+                if (!page.entries().isEmpty()) {
+                    syncOutput();
+                }
                 file.store(page.position(), page.entries().isEmpty() && !ended);
             }
             if (position.feed().isEmpty()) {
@@ -202,6 +218,14 @@ public final class WatchCommand extends KeyCommand {
                             + "next: to have a page repeated until it is handled, name the handler: kvctl watch ... -- COMMAND");
         }
         return printed;
+    }
+
+    /** After a loss of power, the cursor must not be beyond the lines in a file. */
+    private void syncOutput() throws IOException {
+        Path output = terminal().regularOutputFile().orElse(null);
+        if (output != null && Files.isReadable(output)) {
+            DurableFiles.sync(output);
+        }
     }
 
     private String continuation() {
@@ -283,7 +307,7 @@ public final class WatchCommand extends KeyCommand {
             json.addProperty("found", !siblings.isEmpty());
             json.add("siblings", Json.array(siblings, Siblings::json));
             if (entry.getPartial()) {
-                json.addProperty("partial", true);
+                markPartial(json);
             }
             json.addProperty("context", ContextToken.text(entry.getContext()));
             return json + "\n";

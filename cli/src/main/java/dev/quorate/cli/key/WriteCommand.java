@@ -31,7 +31,7 @@ abstract class WriteCommand extends KeyCommand {
                     + " 'overwrote'.";
 
     static final String IF_CURRENT =
-            "With --context: fail with exit code 6 if R owners know a value that the read did not return.";
+            "With --context: fail with exit code 6 if R owners know a value that the read did not return. In a bucket of siblings, a write that is stored exits with 9 if another writer has passed that check too, and with 8 if that is unknown.";
 
     @Mixin
     private QuorumOptions.WriteQuorum quorum;
@@ -95,20 +95,35 @@ abstract class WriteCommand extends KeyCommand {
     }
 
     /**
-     * For a write with a condition, which also says whether the writer is alone. A contested write has succeeded all the same.
+     * For a write with --if-current in a bucket of siblings. It cannot be withdrawn, because it has replaced what its writer had read.
      *
-     * @param contested what became of the values in that case
+     * @param contested what became of the values if another writer has passed the check too
      */
     final ExitCode printConditional(Key key, WriteAnswer answer, String contested) {
+        if (answer.report().getAlone()) {
+            return printAlone(key, answer);
+        }
+        if (options().json()) {
+            printAnswer(key, answer, false, true);
+        }
+        String next = "read the key before you go on: " + commandOn("kvctl get", bucket(), key);
+        throw answer.report().getContested()
+                ? new CommandFailure(
+                        ExitCode.PARTIAL,
+                        "contested: the write is stored, but another value was written at the same time, and "
+                                + contested,
+                        next)
+                : new CommandFailure(
+                        ExitCode.DEADLINE,
+                        "the write is stored, but is not known to be alone: too few owners could confirm it, or a delete was concurrent",
+                        next);
+    }
+
+    /** For a write with a condition that no concurrent writer has passed too. */
+    final ExitCode printAlone(Key key, WriteAnswer answer) {
         ExitCode exitCode = printAnswer(key, answer, false, true);
-        if (answer.report().getContested()) {
-            say("contested: another value was written at the same time, and " + contested + ". See: "
-                    + commandOn("kvctl get", bucket(), key));
-        } else if (!options().json()) {
-            say(
-                    answer.report().getAlone()
-                            ? "alone: more than half of the owners stored this write, and none held another value"
-                            : "not known to be alone: too few owners could confirm it");
+        if (!options().json()) {
+            say("alone: more than half of the owners stored this write, and none held another value");
         }
         return exitCode;
     }

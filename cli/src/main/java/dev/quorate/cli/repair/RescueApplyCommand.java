@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         description = "Merge rescued writes into their keys. Nothing newer is overwritten.",
         footer = {
             "",
-            "A value that was deleted meanwhile may come back. Counters are not applied: correct them with 'kvctl incr', and discard them."
+            "A value that was deleted meanwhile may come back. Counters are not applied: correct them with 'kvctl incr', and discard them. It exits with 9 while one is left."
                     + " Exits with 5 if a node does not answer or a write fails. Run it again then, or after an interruption.",
             "",
             "Examples:",
@@ -50,6 +50,11 @@ final class RescueApplyCommand extends RescueCommand<ApplyRescuedWritesResponse>
             admin.askAll(
                     stubs -> stubs.repair().startRepair(StartRepairRequest.getDefaultInstance()), (node, begun) -> {});
         }
+    }
+
+    @Override
+    boolean hasLeftWritesOut() {
+        return counters > 0;
     }
 
     private void report() {

@@ -46,6 +46,11 @@ abstract class RescueCommand<P> extends KvctlCommand {
     /** Throws unless the operator accepts what the command risks. */
     void confirm() {}
 
+    /** Whether writes are left that another run could not handle either. */
+    boolean hasLeftWritesOut() {
+        return false;
+    }
+
     @Override
     protected final ExitCode run() {
         confirm();
@@ -53,7 +58,7 @@ abstract class RescueCommand<P> extends KvctlCommand {
             allPages(admin);
             finish(admin);
         }
-        return incomplete ? ExitCode.UNAVAILABLE : ExitCode.OK;
+        return incomplete ? ExitCode.UNAVAILABLE : hasLeftWritesOut() ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
     final void askUnless(boolean yes, String warning, String risk) {

@@ -32,6 +32,9 @@ final class DynamoRows implements JsonLines.Mapping {
     /** Has room for every number of DynamoDB, and bounds the digits of its plain form. */
     private static final Pattern SHORT_NUMBER = Pattern.compile("\\d{1,200}(\\.\\d{1,200})?([eE][+-]?\\d{1,3})?");
 
+    private static final Pattern LIKE_TTL = Pattern.compile("(?i)ttl|expir");
+    private static final Pattern SECONDS_SINCE_1970 = Pattern.compile("\\d{10}(\\.\\d+)?");
+
     private final FileOptions options;
     private final Clock clock;
     private final RowSink sink;
@@ -81,13 +84,15 @@ final class DynamoRows implements JsonLines.Mapping {
         ByteString value = options.value != null
                 ? bytes(required(origin, attributes, options.value))
                 : (options.keepTypes ? item : plainMap(attributes, 0)).utf8();
-        joiner.warnOfMissingEscapes(origin, parts, sink);
+        joiner.checkEscapes(origin, parts, sink);
         ByteString key = joiner.join(parts);
         // No two items of a table have the same whole key. Comparing only neighbours keeps the memory constant.
         if (key.equals(previousKey)) {
-            sink.warn(
+            Hazard.SAME_KEYS.stop(
+                    sink,
                     origin,
-                    "several items get the same key, and only the last is kept; if the table has a sort key, name it with a second --key-attribute");
+                    "several items get the same key, and only the last would be kept",
+                    "if the table has a sort key, name it with a second --key-attribute");
         }
         previousKey = key;
         return Row.of(origin, key, value, expiry(origin, attributes));
@@ -122,6 +127,7 @@ final class DynamoRows implements JsonLines.Mapping {
     private @Nullable Instant expiry(Row.Origin origin, JsonValue.Members attributes) throws BadRowException {
         String name = options.expires != null ? options.expires : options.ttl;
         if (name == null) {
+            refuseUnchosenTtl(origin, attributes);
             sink.warn(origin, "items do not expire unless you name the table's TTL attribute with --ttl-attribute");
             return null;
         }
@@ -134,6 +140,13 @@ final class DynamoRows implements JsonLines.Mapping {
                 return Instant.ofEpochSecond((long) seconds);
             }
         }
+        if (attribute == null && !otherSpelling(attributes, name).isEmpty()) {
+            Hazard.LETTER_CASE.stop(
+                    sink,
+                    origin,
+                    "the item would get no expiry, because it lacks '" + name + "'" + otherSpelling(attributes, name),
+                    "write the name in its exact letter case");
+        }
         if (!name.isEmpty()) {
             sink.warn(
                     origin,
@@ -143,6 +156,21 @@ final class DynamoRows implements JsonLines.Mapping {
                                     : "no number, over five years ago or over 3650 days ahead"));
         }
         return null;
+    }
+
+    /** The export does not say whether the table had a TTL, and its sessions would otherwise live for ever. */
+    private static void refuseUnchosenTtl(Row.Origin origin, JsonValue.Members attributes) throws BadRowException {
+        for (int i = 0; i < attributes.names().size(); i++) {
+            String name = attributes.names().get(i);
+            if (LIKE_TTL.matcher(name).find()
+                    && SECONDS_SINCE_1970
+                            .matcher(typed(attributes.values().get(i)).text("N"))
+                            .matches()) {
+                throw CommandFailure.usage(
+                        origin + ": the attribute " + BadRowException.quote(name) + " may be the table's TTL",
+                        "if it is, name it with --ttl-attribute, and otherwise add --ttl-attribute ''");
+            }
+        }
     }
 
     /** All items have the key and the value, so one that lacks the name shows that it is misspelled, unless another item has had it. */
@@ -158,10 +186,12 @@ final class DynamoRows implements JsonLines.Mapping {
         }
         if (!confirmed.contains(name)) {
             String written = attributes.names().get(Names.indexOf(attributes.names(), name));
-            sink.warn(
+            Hazard.LETTER_CASE.stop(
+                    sink,
                     origin,
-                    "the attribute " + BadRowException.quote(written) + " is taken for '" + name
-                            + "', which the item lacks; write the name in its exact letter case");
+                    "the attribute " + BadRowException.quote(written) + " would be taken for '" + name
+                            + "', which the item lacks",
+                    "write the name in its exact letter case");
         }
         return typed(attribute);
     }

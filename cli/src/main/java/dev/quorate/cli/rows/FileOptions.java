@@ -106,7 +106,7 @@ public final class FileOptions {
             names = "--escapes",
             paramLabel = "KIND",
             description =
-                    "backslash for tables as MySQL and PostgreSQL write them, or none. Default: none, with a warning if cells look escaped.")
+                    "backslash for tables as MySQL and PostgreSQL write them, or none. Default: none; you must choose if cells look escaped.")
     @Nullable
     Escapes escapes;
 
@@ -114,7 +114,7 @@ public final class FileOptions {
             names = "--spaces",
             paramLabel = "WHAT",
             description =
-                    "keep or trim the spaces around unquoted cells. Default: keep; you must choose if the header has such spaces.")
+                    "keep or trim the spaces around unquoted cells. Default: keep; you must choose if the header or a key has such spaces.")
     @Nullable
     Spaces spaces;
 
@@ -205,11 +205,28 @@ public final class FileOptions {
     }
 
     /** In an application's own rows, these names may describe something else, such as a licence or a record of DNS. */
-    void warnOfUnchosenExpiry(Row.Origin origin, @Nullable Instant expiry, RowSink sink) {
+    void requireChosenExpiry(Row.Origin origin, @Nullable Instant expiry) {
         if (rowAsJson && expiry != null && ttl == null && expires == null) {
-            sink.warn(
+            throw CommandFailure.usage(
+                    origin + ": the row has 'ttl' or 'expires', which may be the expiry of its key, or only data",
+                    "to let keys expire, add --ttl-column ttl or --expires-column expires; otherwise add --ttl-column '' --expires-column ''");
+        }
+    }
+
+    /**
+     * Leaving the others out is a choice once the user has named the one with the value.
+     *
+     * @param what such as "the column 'name'"
+     */
+    void noteUnused(Row.Origin origin, String what, RowSink sink) {
+        if (value == null) {
+            Hazard.UNUSED_COLUMNS.stop(
+                    sink,
                     origin,
-                    "keys expire as 'ttl' or 'expires' in their rows says; if that is only data, add --ttl-column '' --expires-column ''");
+                    what + " would not be imported",
+                    rowAsJson ? "give it a name" : "store whole rows with --row-as-json");
+        } else {
+            sink.warn(origin, what + " is not imported");
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.cli.rows;
 
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,10 +30,20 @@ public final class FileSource {
         files = new InputFiles(names, terminal.workingDirectory(), Instant.now());
     }
 
-    /** @throws CommandFailure if the rest of a file cannot be read */
+    /** As {@link #read}, without the pipes, which can be read only once. */
+    public void readFiles(RowSink sink) throws InterruptedException {
+        read(files.inputs().stream().filter(input -> input.bytes().isPresent()).toList(), sink);
+    }
+
+    /** @throws CommandFailure if the rest of a file cannot be read, or may be misread */
     public void read(RowSink sink) throws InterruptedException {
+        read(files.inputs(), sink);
+    }
+
+    private void read(List<InputFiles.Input> inputs, RowSink sink) throws InterruptedException {
+        files.requireWholeExports(sink);
         files.warnings().forEach(warning -> sink.warn(new Row.Origin(warning.source(), 0), warning.text()));
-        for (InputFiles.Input input : files.inputs()) {
+        for (InputFiles.Input input : inputs) {
             Row.Origin origin = new Row.Origin(input.name(), 0);
             Path path = input.path();
             CountingSink counting = new CountingSink(sink);
@@ -42,10 +53,10 @@ public final class FileSource {
                         && input.bytes().isPresent()
                         && Files.exists(path)
                         && Files.size(path) != input.bytes().getAsLong()) {
-                    sink.warn(
-                            origin,
-                            "the size of " + input.name()
-                                    + " has changed during the import; import it again when it is complete");
+                    throw new CommandFailure(
+                            ExitCode.FAILURE,
+                            "the size of " + input.name() + " has changed during the import",
+                            "import it again when it is complete");
                 }
             } catch (IOException e) {
                 throw TextInput.unreadable(origin, e);
@@ -120,6 +131,11 @@ public final class FileSource {
         @Override
         public void warn(Row.Origin origin, String text) {
             sink.warn(origin, text);
+        }
+
+        @Override
+        public boolean accepts(Hazard hazard) {
+            return sink.accepts(hazard);
         }
     }
 }

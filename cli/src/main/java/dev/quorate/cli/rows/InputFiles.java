@@ -58,7 +58,6 @@ final class InputFiles {
                 add(name, path, entryOf(name, path));
             }
         }
-        warnOfOmittedFiles();
     }
 
     List<Input> inputs() {
@@ -86,7 +85,7 @@ final class InputFiles {
                 .orElse(null);
     }
 
-    private void warnOfOmittedFiles() {
+    void requireWholeExports(RowSink sink) {
         Set<Path> named = inputs.stream()
                 .flatMap(input -> Stream.ofNullable(input.path()))
                 .map(path -> path.toAbsolutePath().normalize())
@@ -95,10 +94,11 @@ final class InputFiles {
             long omitted =
                     files.stream().filter(file -> !named.contains(file.path())).count();
             if (omitted > 0) {
-                warnings.add(new Warning(
-                        manifest.toString(),
-                        "this import leaves out " + omitted + " of the export's " + files.size()
-                                + " data files; name its folder to import all"));
+                Hazard.PARTIAL_SOURCE.stop(
+                        sink,
+                        new Row.Origin(manifest.toString(), 0),
+                        "this import leaves out " + omitted + " of the export's " + files.size() + " data files",
+                        "name its folder to import all");
             }
         });
     }

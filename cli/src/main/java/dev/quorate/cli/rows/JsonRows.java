@@ -41,6 +41,11 @@ final class JsonRows implements JsonLines.Mapping {
                     "valueBase64",
                     "siblings",
                     "partial",
+                    "partitionKey",
+                    "partitionKeyBase64",
+                    "sortKey",
+                    "sortKeyBase64",
+                    "time",
                     "context",
                     "found",
                     "report"));
@@ -53,21 +58,27 @@ final class JsonRows implements JsonLines.Mapping {
         ByteString key = key(origin, fields);
         Instant expiry = expiry(fields);
         if (expiry != null) {
-            warnOfOtherSpelling(origin, fields, ttlName);
-            warnOfOtherSpelling(origin, fields, expiresName);
+            checkSpelling(origin, fields, ttlName);
+            checkSpelling(origin, fields, expiresName);
         }
         if (options.rowAsJson) {
-            options.warnOfUnchosenExpiry(origin, expiry, sink);
+            options.requireChosenExpiry(origin, expiry);
             warnIfMissing(origin, fields, options.ttl);
             warnIfMissing(origin, fields, options.expires);
             return Row.of(origin, key, JsonValue.string(fields.json()).utf8(), expiry);
         }
         Row row = ownFormat
-                ? new Row(origin, fields.text("bucket"), type(fields), key, values(fields, expiry))
+                ? new Row(
+                        origin,
+                        fields.text("bucket"),
+                        type(fields),
+                        key,
+                        values(fields, expiry),
+                        fields.get("siblings") != null)
                 : Row.of(origin, key, value(fields), expiry);
         for (String name : fields.names()) {
             if (!isRead(name, fields)) {
-                sink.warn(origin, "the field " + BadRowException.quote(name) + " is not imported");
+                options.noteUnused(origin, "the field " + BadRowException.quote(name), sink);
             }
         }
         return row;
@@ -82,14 +93,15 @@ final class JsonRows implements JsonLines.Mapping {
     }
 
     /** The rows of one file may use two such names for different things, and a wrong expiry deletes the key. */
-    private void warnOfOtherSpelling(Row.Origin origin, JsonValue.Members fields, String expiryName)
-            throws BadRowException {
+    private void checkSpelling(Row.Origin origin, JsonValue.Members fields, String expiryName) throws BadRowException {
         int index = Names.indexOf(fields.names(), expiryName);
         if (index != Names.ABSENT && !fields.names().get(index).equals(expiryName)) {
-            sink.warn(
+            Hazard.LETTER_CASE.stop(
+                    sink,
                     origin,
-                    "the field " + BadRowException.quote(fields.names().get(index)) + " is taken for '" + expiryName
-                            + "', and sets the expiry; if it means something else, rename it");
+                    "the field " + BadRowException.quote(fields.names().get(index)) + " would be taken for '"
+                            + expiryName + "', and set the expiry",
+                    "if it means something else, rename it");
         }
     }
 
@@ -110,8 +122,8 @@ final class JsonRows implements JsonLines.Mapping {
             }
             parts.add(bytes(fields, name, "--key-column"));
         }
-        joiner.warnOfMissingEscapes(origin, parts, sink);
-        joiner.warnOfNumbersAsText(origin, parts, sink);
+        joiner.checkEscapes(origin, parts, sink);
+        joiner.requireChosenOrder(origin, parts);
         return joiner.join(parts);
     }
 

@@ -31,8 +31,7 @@ final class KeyJoiner {
     /** Of the first sort key that is a number; 0 until there is one. */
     private int firstWholeDigits;
 
-    /** Null until the first row. */
-    private @Nullable Boolean beganWithWholeNumber;
+    private boolean begun;
 
     KeyJoiner(FileOptions options) {
         this.options = options;
@@ -61,46 +60,48 @@ final class KeyJoiner {
     }
 
     /** The option --sort-key-type, which would escape the partition key, takes exactly two parts. */
-    void warnOfMissingEscapes(Row.Origin origin, List<ByteString> parts, RowSink sink) {
+    void checkEscapes(Row.Origin origin, List<ByteString> parts, RowSink sink) {
         if (ofBucket == null || options.sortKeyType != null || parts.size() != 2) {
             return;
         }
         char escape = PartitionFormat.escape(ofBucket.value());
         if (partitionKey(parts).toString(ISO_8859_1).indexOf(escape) >= 0) {
-            sink.warn(
+            Hazard.UNESCAPED_KEYS.stop(
+                    sink,
                     origin,
                     "a partition key contains " + escape
-                            + ", which the SDKs' handles and --partition escape, so they will not find its keys; for them, delete the imported keys and import with --sort-key-type");
+                            + ", which the SDKs' handles and --partition escape, so they would not find its keys",
+                    "for them, add --sort-key-type number or --sort-key-type text");
         }
     }
 
     /**
-     * For files without types. The first row stands for its column, so that the warning comes while the import can still be stopped. In other rows, only
+     * For files without types. The first row stands for its column, so that even a pipe is refused before its first write. In other rows, only
      * numbers of different lengths or with a sign show that the order of text may be unwanted.
      */
-    void warnOfNumbersAsText(Row.Origin origin, List<ByteString> parts, RowSink sink) {
+    void requireChosenOrder(Row.Origin origin, List<ByteString> parts) {
         if (!hasUnchosenOrder()) {
             return;
         }
         ByteString sortKey = parts.get(parts.size() - 1);
-        if (beganWithWholeNumber == null) {
-            beganWithWholeNumber = parts.size() == 2
-                    && DIGITS.matcher(sortKey.toStringUtf8()).matches()
-                    && !PartitionFormat.isNumber(sortKey);
-            if (beganWithWholeNumber) {
-                sink.warn(
-                        origin,
-                        "the sort key is a whole number, but is stored as text: queries give 10 before 9, and the SDKs' handles sort such texts above their numbers, so trim would delete those numbers first; for numbers, delete the imported keys and import with --sort-key-type number; for texts, add --sort-key-type text or --sort-key-digits");
-            }
+        if (!begun
+                && parts.size() == 2
+                && DIGITS.matcher(sortKey.toStringUtf8()).matches()
+                && !PartitionFormat.isNumber(sortKey)) {
+            throw CommandFailure.usage(
+                    origin
+                            + ": the sort key is a whole number. As text, queries would give 10 before 9, and the SDKs' handles would sort it above their numbers, so trim would delete those first",
+                    "for numbers, add --sort-key-type number; for texts, add --sort-key-type text or --sort-key-digits");
         }
+        begun = true;
         Matcher number = NUMBER.matcher(sortKey.toStringUtf8());
-        if (!beganWithWholeNumber && number.matches()) {
+        if (number.matches()) {
             int wholeDigits = number.group(2).length();
             firstWholeDigits = firstWholeDigits == 0 ? wholeDigits : firstWholeDigits;
             if (wholeDigits != firstWholeDigits || !number.group(1).isEmpty()) {
-                sink.warn(
-                        origin,
-                        "sort keys are numbers that sort as text, so queries give 10 before 9; to pad them with zeros, empty the bucket and import with --sort-key-type number, or with --sort-key-digits");
+                throw CommandFailure.usage(
+                        origin + ": sort keys are numbers that would sort as text, so queries would give 10 before 9",
+                        "pad them with zeros by --sort-key-type number or --sort-key-digits; if the order of text is right, add --sort-key-digits 0");
             }
         }
     }

@@ -8,15 +8,16 @@ import java.util.Map;
 /** Judges by the answers to INFO whether one scan of a server gives all keys, with their current values. */
 final class RedisChecks {
     private final Row.Origin origin;
-    private final int database;
+    private final boolean namesDatabase;
     private final boolean allowStale;
     private final RowSink sink;
     private Map<String, String> first = Map.of();
     private boolean begun;
 
-    RedisChecks(Row.Origin origin, int database, boolean allowStale, RowSink sink) {
+    /** @param namesDatabase whether the user has chosen one, so that the keys of the others are left out on purpose */
+    RedisChecks(Row.Origin origin, boolean namesDatabase, boolean allowStale, RowSink sink) {
         this.origin = origin;
-        this.database = database;
+        this.namesDatabase = namesDatabase;
         this.allowStale = allowStale;
         this.sink = sink;
     }
@@ -31,7 +32,7 @@ final class RedisChecks {
         Map<String, String> fields = fields(info);
         if (!begun) {
             first = fields;
-            warnOfOtherKeys();
+            checkOtherKeys();
         } else if (reconnected) {
             requireSameProcess(fields);
         }
@@ -53,20 +54,24 @@ final class RedisChecks {
         return fields;
     }
 
-    private void warnOfOtherKeys() {
+    private void checkOtherKeys() {
         if (first.isEmpty()) {
             sink.warn(
                     origin,
                     "the server refuses INFO, so check yourself that it is no stale replica, and whether other databases or nodes have keys");
         }
         if ("1".equals(first.get("cluster_enabled"))) {
-            sink.warn(origin, "this is one node of a Redis Cluster; import from each of its primaries");
+            Hazard.PARTIAL_SOURCE.stop(
+                    sink,
+                    origin,
+                    "this is one node of a Redis Cluster, so each of the other primaries needs an import of its own",
+                    "");
         }
         for (String name : first.keySet()) {
-            if (name.matches("db\\d+") && !name.equals("db" + database)) {
-                sink.warn(
-                        origin,
-                        "database " + name.substring(2) + " has keys too; to import them, end the URL with its number");
+            if (!namesDatabase && name.matches("db\\d+") && !name.equals("db0")) {
+                throw CommandFailure.usage(
+                        origin + ": database " + name.substring(2) + " has keys, which would be left out",
+                        "end the URL with the number of the database to import, such as /0");
             }
         }
     }
@@ -75,10 +80,13 @@ final class RedisChecks {
     private void requireSameProcess(Map<String, String> fields) {
         String process = first.get("run_id");
         if (process == null) {
-            sink.warn(
-                    origin,
-                    "the connection was opened again, and the server does not tell whether it has restarted; if it has, keys are missing, so run the command again");
-        } else if (!process.equals(fields.get("run_id"))) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    origin
+                            + ": the connection was opened again, and the server does not tell whether it has restarted; the import is incomplete",
+                    "run the command again, or let the user call INFO");
+        }
+        if (!process.equals(fields.get("run_id"))) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
                     origin + ": the server has restarted, or another has taken its address; the import is incomplete",

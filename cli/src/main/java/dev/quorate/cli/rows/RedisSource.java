@@ -127,7 +127,7 @@ public final class RedisSource {
     public void read(RowSink sink) throws InterruptedException {
         RedisConnection redis = new RedisConnection(
                 () -> new Jedis(new HostAndPort(url.host(), url.port()), config),
-                new RedisChecks(origin, url.database(), allowStale, sink));
+                new RedisChecks(origin, url.namesDatabase(), allowStale, sink));
         RedisCollections collections = new RedisCollections(
                 redis, origin, sink, (key, cause) -> reject(key, url.withoutPassword(cause), sink));
         try (redis) {

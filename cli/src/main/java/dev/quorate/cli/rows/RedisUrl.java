@@ -10,7 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The address of a Redis or Valkey server. Neither its text nor its errors show the password, as those of {@link java.net.URI} would. */
 record RedisUrl(
-        boolean tls, @Nullable String user, @Nullable String password, String host, int port, int database) {
+        boolean tls,
+        @Nullable String user,
+        @Nullable String password,
+        String host,
+        int port,
+        int database,
+        boolean namesDatabase) {
     private static final int DEFAULT_PORT = 6379;
     /** The last @ ends the password, so only % needs an escape in it. */
     private static final Pattern FORM = Pattern.compile(
@@ -31,7 +37,8 @@ record RedisUrl(
                 password == null ? otherPassword : password,
                 url.group("host"),
                 port,
-                url.group("database") == null ? 0 : Integer.parseInt(url.group("database")));
+                url.group("database") == null ? 0 : Integer.parseInt(url.group("database")),
+                url.group("database") != null);
     }
 
     private static @Nullable String decoded(@Nullable String part) {

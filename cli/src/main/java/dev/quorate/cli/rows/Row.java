@@ -15,8 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param bucket as the row names it; empty if it names none
  * @param type of the bucket that it was exported from, if the row says so
  * @param values with their expiries; none to delete the key
+ * @param listsValues false if the source can give only one value in a row, so that it may be one item of a set
  */
-public record Row(Origin origin, String bucket, @Nullable TypeName type, ByteString key, List<Sibling> values) {
+public record Row(
+        Origin origin,
+        String bucket,
+        @Nullable TypeName type,
+        ByteString key,
+        List<Sibling> values,
+        boolean listsValues) {
     /** About what the objects of a row, or of one of its values, take on the heap. */
     private static final int OVERHEAD_BYTES = 128;
 
@@ -28,8 +35,12 @@ public record Row(Origin origin, String bucket, @Nullable TypeName type, ByteStr
         }
     }
 
+    public Row(Origin origin, String bucket, @Nullable TypeName type, ByteString key, List<Sibling> values) {
+        this(origin, bucket, type, key, values, true);
+    }
+
     static Row of(Origin origin, ByteString key, ByteString value, @Nullable Instant expiry) {
-        return new Row(origin, "", null, key, List.of(sibling(value, expiry)));
+        return new Row(origin, "", null, key, List.of(sibling(value, expiry)), false);
     }
 
     /** Rounds the expiry up to a millisecond, which is the finest that a bucket keeps. */

@@ -9,8 +9,11 @@ public interface RowSink {
 
     void reject(Row.Origin origin, String cause);
 
-    /** For what is no error but may not be intended. The same text may come with every row. */
+    /** For what may not be intended, but loses and changes nothing. Anything else is a {@link Hazard}. The same text may come with every row. */
     void warn(Row.Origin origin, String text);
+
+    /** Whether the user has chosen to go on in spite of it. */
+    boolean accepts(Hazard hazard);
 
     /** The clock from which times to live count, because the receiver judges expiries by it. */
     default Clock clock() {

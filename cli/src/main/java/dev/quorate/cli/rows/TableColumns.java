@@ -4,9 +4,9 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** Makes rows of the cells below one header. Cells stay the text that they are: 007 is no number, and NULL is four letters. */
 final class TableColumns {
@@ -23,6 +23,8 @@ final class TableColumns {
     private final int expires;
     /** Whether spaces around cells may be layout, because the header has them too. */
     private final boolean spacesUnclear;
+    /** The columns that are left out, once they have had content. */
+    private final BitSet unused = new BitSet();
 
     TableColumns(List<String> written, FileOptions options) throws BadRowException {
         this.names = written.stream().map(String::strip).toList();
@@ -52,16 +54,6 @@ final class TableColumns {
         return index;
     }
 
-    List<String> unused() {
-        return IntStream.range(0, names.size())
-                .filter(i -> !isStored(i)
-                        && i != ttl
-                        && i != expires
-                        && !names.get(i).isEmpty())
-                .mapToObj(names::get)
-                .toList();
-    }
-
     private boolean isStored(int column) {
         return column == value
                 || keys.contains(column)
@@ -81,13 +73,13 @@ final class TableColumns {
         List<ByteString> parts = new ArrayList<>();
         for (int column : keys) {
             String part = required(cells, column);
-            warnOfOddKey(origin, part, sink);
+            checkKey(origin, part, sink);
             parts.add(ByteString.copyFromUtf8(part));
         }
-        joiner.warnOfMissingEscapes(origin, parts, sink);
-        joiner.warnOfNumbersAsText(origin, parts, sink);
+        joiner.checkEscapes(origin, parts, sink);
+        joiner.requireChosenOrder(origin, parts);
         Instant expiry = Expiries.of(expiryText(cells, ttl), expiryText(cells, expires), now);
-        options.warnOfUnchosenExpiry(origin, expiry, sink);
+        options.requireChosenExpiry(origin, expiry);
         return Row.of(
                 origin,
                 joiner.join(parts),
@@ -108,26 +100,39 @@ final class TableColumns {
         return options.hasBackslashEscapes() && cells.text(column).equals("NULL") ? "" : cells.text(column);
     }
 
-    private void warnOfOddKey(Row.Origin origin, String part, RowSink sink) {
-        if (isPadded(part)) {
-            sink.warn(
+    private void checkKey(Row.Origin origin, String part, RowSink sink) {
+        if (isPadded(part) && options.spaces != FileOptions.Spaces.keep) {
+            Hazard.ODD_KEYS.stop(
+                    sink,
                     origin,
-                    "a key begins or ends with a space, which is kept"
-                            + (options.hasBackslashEscapes() ? "" : "; --spaces trim removes plain ones"));
+                    named(part) + " begins or ends with a space, which would be kept",
+                    options.hasBackslashEscapes() || options.spaces != null
+                            ? "remove it"
+                            : "--spaces trim removes plain ones");
         }
         if (part.startsWith("\ufeff")) {
-            sink.warn(
+            Hazard.ODD_KEYS.stop(
+                    sink,
                     origin,
-                    "a key begins with a byte order mark, which is kept; if files were joined, name each of them instead");
+                    named(part) + " begins with a byte order mark, which would be kept",
+                    "if files were joined, name each of them instead");
         }
         if (TOTAL.matcher(part).matches()) {
-            sink.warn(origin, "the key '" + part + "' is imported, but its row may be the sum of a spreadsheet");
+            Hazard.ODD_KEYS.stop(
+                    sink, origin, "the row of " + named(part) + " may be the sum of a spreadsheet", "remove that row");
         }
         if (ROUNDED.matcher(part).matches()) {
-            sink.warn(
+            Hazard.ODD_KEYS.stop(
+                    sink,
                     origin,
-                    "a key looks like a long number that a spreadsheet has rounded, so rows may replace each other; save that column as text");
+                    named(part)
+                            + " looks like a long number that a spreadsheet has rounded, so rows may replace each other",
+                    "save that column as text");
         }
+    }
+
+    private static String named(String key) {
+        return "the key " + BadRowException.quote(key);
     }
 
     private void checkShape(Row.Origin origin, List<String> cells, RowSink sink) throws BadRowException {
@@ -149,8 +154,14 @@ final class TableColumns {
                     throw new BadRowException("the spaces around " + BadRowException.quote(cell)
                             + " may be layout, as in the header; choose --spaces trim or --spaces keep");
                 }
-                if (names.get(i).isEmpty() && !cell.isBlank()) {
-                    sink.warn(origin, "column " + (i + 1) + " has no name, and is not imported");
+                if (!isStored(i) && i != ttl && i != expires && !cell.isBlank() && !unused.get(i)) {
+                    unused.set(i);
+                    options.noteUnused(
+                            origin,
+                            names.get(i).isEmpty()
+                                    ? "column " + (i + 1) + ", which has no name,"
+                                    : "the column " + BadRowException.quote(names.get(i)),
+                            sink);
                 }
                 likeHeader = likeHeader && cell.replace("\ufeff", "").strip().equalsIgnoreCase(names.get(i));
             }
@@ -159,9 +170,11 @@ final class TableColumns {
             throw new BadRowException("it repeats the header");
         }
         if (!options.noHeader && names.stream().allMatch(name -> name.isEmpty() || hasCell(cells, name))) {
-            sink.warn(
+            Hazard.UNCLEAR_HEADER.stop(
+                    sink,
                     origin,
-                    "this row is imported, but looks like a header in another order; if it is one, the rows below it are misread, and need a file of their own");
+                    "this row looks like a header in another order, so the rows below it may be misread",
+                    "give them a file of their own");
         }
     }
 

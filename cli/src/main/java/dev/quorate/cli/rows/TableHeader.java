@@ -119,6 +119,20 @@ record TableHeader(TableDialect dialect, int offset, int linesAbove, List<String
                 : "name the columns with --key-column and --value-column, or use --row-as-json, --no-header or --delimiter";
     }
 
+    /**
+     * Whether a line above the header has a cell for each column, and two that are filled. A title has neither, and a comment does not count.
+     *
+     * @param head as for {@link #find}
+     */
+    boolean hasRowAbove(String head) {
+        return head.substring(0, offset)
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> firstRow(line, dialect))
+                .anyMatch(cells -> cells.size() >= names.size()
+                        && cells.stream().filter(cell -> !cell.isBlank()).count() > 1);
+    }
+
     private boolean has(String wanted) {
         return names.stream().anyMatch(name -> Names.matches(name, wanted));
     }

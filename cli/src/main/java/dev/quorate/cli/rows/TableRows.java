@@ -27,6 +27,14 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
         TableHeader header = TableHeader.find(text, head, kind, options);
         Row.Origin origin = text.at(header.linesAbove() + 1L);
         TableColumns columns = columns(header, origin);
+        if (header.hasRowAbove(head)) {
+            Hazard.UNCLEAR_HEADER.stop(
+                    sink,
+                    origin,
+                    "this line is the header of " + text.name()
+                            + ", but a line above it looks like a row, and would not be imported",
+                    "move the header to the top");
+        }
         if (text.reader().skip(header.offset()) > 0
                 && !head.substring(0, header.offset()).isBlank()) {
             sink.warn(origin, "this line is the header of " + text.name() + ", and the text above it is not imported");
@@ -42,9 +50,9 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
                     }
                     if (!isHeader) {
                         if (options.hasBackslashEscapes()) {
-                            warnOfUnclearCharacters(origin, cells, header.dialect(), parser);
+                            checkUnclearCharacters(origin, cells, header.dialect(), parser);
                         } else {
-                            warnOfOtherDialect(origin, cells, header.dialect());
+                            checkDialect(origin, cells, header.dialect());
                         }
                         pass(origin, cells, columns);
                     }
@@ -83,49 +91,59 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
     private TableColumns columns(TableHeader header, Row.Origin origin) {
         try {
             text.requireDecoded(String.join(",", header.names()));
-            TableColumns columns = new TableColumns(header.names(), options);
-            columns.unused()
-                    .forEach(name ->
-                            sink.warn(origin, "the column " + BadRowException.quote(name) + " is not imported"));
-            return columns;
+            return new TableColumns(header.names(), options);
         } catch (BadRowException bad) {
             throw CommandFailure.usage(origin + ": " + bad.text());
         }
     }
 
     /** MySQL escapes neither carriage returns nor, unless it encloses cells, quotation marks. So both may be data or layout. */
-    private void warnOfUnclearCharacters(Row.Origin origin, Cells cells, TableDialect dialect, Cells.Parser parser) {
+    private void checkUnclearCharacters(Row.Origin origin, Cells cells, TableDialect dialect, Cells.Parser parser) {
         if (cells.text(cells.texts().size() - 1).endsWith("\r")) {
-            sink.warn(
+            Hazard.CARRIAGE_RETURNS.stop(
+                    sink,
                     origin,
-                    "a row ends with a carriage return, which is kept; if it is no data, give all lines the same ending");
+                    "a row ends with a carriage return, which would be kept",
+                    "if it is no data, give all lines the same ending");
         }
         if (parser.mayHaveDroppedReturns()) {
-            sink.warn(
+            Hazard.CARRIAGE_RETURNS.stop(
+                    sink,
                     origin,
-                    "carriage returns at the ends of rows are left out, because the first line has one, but this row has none; if they are data, add a last column to the query");
+                    "carriage returns at the ends of rows would be left out, because the first line has one, but this row has none",
+                    "if they are data, add a last column to the query");
         }
         if (!options.noQuotes && dialect.keepsQuotesOf(cells.texts())) {
-            sink.warn(
-                    origin,
-                    "quotation marks around a cell are kept; if they are data, add --no-quotes, and otherwise write the table without ENCLOSED BY");
+            throw CommandFailure.usage(
+                    origin + ": quotation marks around a cell would be kept",
+                    "if they are data, add --no-quotes, and otherwise write the table without ENCLOSED BY");
         }
     }
 
-    private void warnOfOtherDialect(Row.Origin origin, Cells cells, TableDialect dialect) {
+    private void checkDialect(Row.Origin origin, Cells cells, TableDialect dialect) {
         boolean tabs = dialect.delimiter() == '\t';
-        for (String cell : cells.texts()) {
+        for (int column = 0; column < cells.texts().size(); column++) {
+            String cell = cells.text(column);
             // Databases write TSV without quoting, so a quotation mark in their data can open a cell that one in a
-            // later row closes.
-            if (tabs && cell.contains("\n") && cell.contains("\t")) {
-                sink.warn(
+            // later row closes. The last line of that cell then has the tabs before its column.
+            if (tabs
+                    && cell.contains("\n")
+                    && cell.contains("\t")
+                    && cell.substring(cell.lastIndexOf('\n'))
+                                    .chars()
+                                    .filter(c -> c == '\t')
+                                    .count()
+                            >= column) {
+                Hazard.QUOTED_ROWS.stop(
+                        sink,
                         origin,
-                        "a cell in quotation marks holds line breaks and tabs; if those are rows of their own, add --no-quotes");
+                        "a cell in quotation marks holds line breaks and tabs",
+                        "if those are rows of their own, add --no-quotes");
             }
             if (options.escapes == null && (tabs ? EscapedCells.looksEscaped(cell) : cell.equals("\\N"))) {
-                sink.warn(
-                        origin,
-                        "backslashes are imported as they are; if they are the escapes of MySQL or PostgreSQL, add --escapes backslash, and otherwise --escapes none");
+                throw CommandFailure.usage(
+                        origin + ": backslashes in this row may be escapes or data",
+                        "if they are the escapes of MySQL or PostgreSQL, add --escapes backslash, and otherwise --escapes none");
             }
         }
     }

@@ -107,8 +107,8 @@ final class SnapshotLsCommand extends KvctlCommand {
                 .filter(snapshot -> snapshot.getState() == SnapshotInStore.State.STATE_ARCHIVED)
                 .map(SnapshotInStore::getLocation)
                 .distinct()
-                .forEach(series -> say("warning: the store has archived files in " + series
-                        + ". Thaw them before a restore, and stop the nightly job until it has ended"));
+                .forEach(series ->
+                        say("warning: the store has archived files in " + series + ". Thaw them before a restore"));
     }
 
     private static List<Line> linesOf(

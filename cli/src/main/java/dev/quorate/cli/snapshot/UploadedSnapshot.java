@@ -52,6 +52,7 @@ record UploadedSnapshot(TakenSnapshot taken, StoreNodes.Outcomes<StoreJobResult>
         json.add("incompleteBuckets", Json.strings(completion.getIncompleteBucketsList()));
         json.add("pruned", Json.strings(completion.getPrunedList()));
         json.add("keptForArchive", Json.strings(completion.getKeptForArchiveList()));
+        json.add("keptForRestore", Json.strings(completion.getKeptForRestoreList()));
         return json;
     }
 
@@ -73,6 +74,9 @@ record UploadedSnapshot(TakenSnapshot taken, StoreNodes.Outcomes<StoreJobResult>
         if (completion.getPrunedCount() > 0) {
             lines.accept("removed the expired snapshots " + String.join(", ", completion.getPrunedList()));
         }
+        completion
+                .getKeptForRestoreList()
+                .forEach(series -> lines.accept("pruning has kept " + series + ", because a restore reads it"));
         completion
                 .getKeptForArchiveList()
                 .forEach(

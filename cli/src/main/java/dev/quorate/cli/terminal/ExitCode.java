@@ -16,7 +16,7 @@ public enum ExitCode {
     DENIED(7),
     /** No answer in time. A write may or may not have been applied. */
     DEADLINE(8),
-    /** Some of several keys or nodes failed. */
+    /** Some of several keys or nodes failed, or data was left out. */
     PARTIAL(9),
     /** Ctrl-C; the JVM itself exits with it. */
     INTERRUPTED(130);

@@ -89,15 +89,15 @@ public abstract class KvctlCommand implements Callable<Integer> {
         }
     }
 
-    /** Call before a secret is printed. A shell creates the target of {@code >} readable by all; this restricts it to its owner. */
+    /** Call before a secret or an export is printed. A shell creates the target of {@code >} readable by all; this restricts it to its owner. */
     protected final void protectOutput() {
-        Path output = Path.of("/dev/fd/1");
-        boolean ownProcess = terminal().in() == System.in;
-        if (ownProcess && Files.isRegularFile(output)) {
+        Path output = terminal().regularOutputFile().orElse(null);
+        if (output != null) {
             try {
                 Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rw-------"));
             } catch (IOException | UnsupportedOperationException refused) {
-                say("warning: other users may be able to read the file, which holds a secret: run chmod 600 on it");
+                say(
+                        "warning: other users may be able to read the file, which holds values or secrets: run chmod 600 on it");
             }
         }
     }

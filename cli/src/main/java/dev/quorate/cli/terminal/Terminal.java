@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The surroundings of a command, so that tests can run it without a process. Data goes to {@code out}, messages to {@code err}.
@@ -18,6 +20,7 @@ import java.util.function.BooleanSupplier;
  * @param err for progress, hints and errors
  * @param interactive whether {@code err} is a terminal: only then, commands overwrite lines and use colours
  * @param typedByHand whether a person has typed this command and sees its messages, which a script in a terminal does not imply
+ * @param outputFile the name of the file, pipe or device behind {@code out}; null for a command without a process of its own
  */
 public record Terminal(
         InputStream in,
@@ -26,7 +29,11 @@ public record Terminal(
         Map<String, String> environment,
         Path workingDirectory,
         boolean interactive,
-        BooleanSupplier typedByHand) {
+        BooleanSupplier typedByHand,
+        @Nullable Path outputFile) {
+    private static final int TYPE_BITS = 0xf000;
+    private static final int PIPE = 0x1000;
+    private static final int SOCKET = 0xc000;
 
     /** For a command without a process of its own, which no script can have started. */
     public Terminal(
@@ -36,12 +43,27 @@ public record Terminal(
             Map<String, String> environment,
             Path workingDirectory,
             boolean interactive) {
-        this(in, out, err, environment, workingDirectory, interactive, () -> interactive);
+        this(in, out, err, environment, workingDirectory, interactive, () -> interactive, null);
     }
 
     /** Text that the terminal cuts at its edge and does not wrap, so that a command can overwrite it: it has as many rows as lines. */
     public static String unwrapped(String text) {
         return "\u001b[?7l" + text + "\u001b[?7h";
+    }
+
+    /** Whether another program reads the output. Some shells and runtimes connect it by a socket. */
+    public boolean writesToPipe() {
+        try {
+            int type = outputFile == null ? 0 : (int) Files.getAttribute(outputFile, "unix:mode") & TYPE_BITS;
+            return type == PIPE || type == SOCKET;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
+    }
+
+    /** The file into which the output is redirected, if there is one. */
+    public Optional<Path> regularOutputFile() {
+        return Optional.ofNullable(outputFile).filter(Files::isRegularFile);
     }
 
     /** Prints a question, and reads one line; empty at the end of the input. */
@@ -64,7 +86,8 @@ public record Terminal(
                 () -> interactive
                         && showsMessages()
                         && Ancestry.ofSystem()
-                                .isTypedByHand(ProcessHandle.current().pid()));
+                                .isTypedByHand(ProcessHandle.current().pid()),
+                Path.of("/dev/fd/1"));
     }
 
     /** With {@code 2>/dev/null}, nobody would see a question. */

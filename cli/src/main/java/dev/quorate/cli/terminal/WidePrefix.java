@@ -11,11 +11,14 @@ import java.util.stream.IntStream;
 
 /**
  * A prefix that lacks the separator of its buckets, and so covers other partition keys than the one that it spells: tenant1 covers tenant10. That can be
- * intended, so commands only warn.
+ * intended, so commands that read only warn, and those that write need {@link #OPTION}.
  *
  * @param buckets the names of those that have this separator
  */
 public record WidePrefix(ByteString prefix, Separator separator, List<String> buckets) {
+    public static final String OPTION = "--wide-prefix";
+    public static final String OPTION_HELP =
+            "Accept a --prefix that lacks the bucket's separator, and so covers several partition keys.";
 
     /** One for each separator of the chosen buckets that the prefix lacks. */
     public static List<WidePrefix> find(ByteString prefix, Topology topology, Predicate<String> chosen) {
@@ -44,15 +47,33 @@ public record WidePrefix(ByteString prefix, Separator separator, List<String> bu
 
     /** For a command with the option {@code --prefix}. */
     public String warning() {
-        return warning("use --prefix " + narrowed().argument());
+        return warning(narrowOption());
+    }
+
+    /** For a command that would change those keys. */
+    public CommandFailure refusal() {
+        return CommandFailure.usage(
+                coverage() + "; nothing was changed",
+                "for all of them, add " + OPTION + ". " + narrowing(narrowOption()));
+    }
+
+    private String narrowOption() {
+        return "use --prefix " + narrowed().argument();
     }
 
     /** @param cure how to get {@link #narrowed}, if a shell can be given that as text */
     public String warning(String cure) {
+        return "warning: " + coverage() + ". " + narrowing(cure);
+    }
+
+    private String coverage() {
         Key key = new Key(prefix);
-        return "warning: the prefix " + key + " lacks the separator " + separator + " of "
-                + String.join(", ", buckets) + ", so it covers every partition key that begins with " + key
-                + ". For only the partition key " + key + ", "
+        return "the prefix " + key + " lacks the separator " + separator + " of " + String.join(", ", buckets)
+                + ", so it covers every partition key that begins with " + key;
+    }
+
+    private String narrowing(String cure) {
+        return "For only the partition key " + new Key(prefix) + ", "
                 + (narrowed().isPlainArgument() ? cure : "end the prefix with the separator");
     }
 }

@@ -66,7 +66,7 @@ class CopyWritesTest {
 
     private static List<UpdateSetRequest> updates(List<Sibling> items, List<Sibling> present) {
         GetResponse held = GetResponse.newBuilder().addAllSiblings(present).build();
-        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false)
+        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false, false)
                 .of(WORD, Comparison.living(items, NOW), held).stream()
                         .map(write -> write.getUpdateSet())
                         .toList();
@@ -88,7 +88,7 @@ class CopyWritesTest {
     private static WriteOptions replacing(Sibling present) {
         GetResponse held =
                 GetResponse.newBuilder().addSiblings(present).setContext(WORD).build();
-        return new CopyWrites(bucket(TypeName.linearizable), CopyWrites.LongLife.REFUSED, false)
+        return new CopyWrites(bucket(TypeName.linearizable), CopyWrites.LongLife.REFUSED, false, false)
                 .of(WORD, Map.of(WORD, ORIGINAL), held)
                 .get(0)
                 .getPut()

@@ -81,14 +81,13 @@ final class EscapedTablesTest {
     }
 
     @Test
-    void aCarriageReturnThatMayBeALineEndGetsAWarning() throws Exception {
-        Reading reading = Reading.of("key\tvalue\na\tb\r\n", ESCAPES);
-        reading.gives("a=b\r");
-        reading.warns("carriage return, which is kept");
+    void aCarriageReturnThatMayBeALineEndNeedsAChoice() throws Exception {
+        Reading.of("key\tvalue\na\tb\r\n", ESCAPES).fails(2, "carriage return, which would be kept");
+        Reading.of("key\tvalue\na\tb\r\n", ESCAPES, "--accept=carriage-returns").gives("a=b\r");
 
-        Reading first = Reading.of("a\tb\r\nc\td\n", ESCAPES, "--no-header");
-        first.gives("a=b", "c=d");
-        first.warns("carriage returns at the ends of rows are left out");
+        Reading.of("a\tb\r\nc\td\n", ESCAPES, "--no-header").fails(2, "at the ends of rows would be left out");
+        Reading.of("a\tb\r\nc\td\n", ESCAPES, "--no-header", "--accept=carriage-returns")
+                .gives("a=b", "c=d");
     }
 
     @Test
@@ -100,19 +99,15 @@ final class EscapedTablesTest {
     @Test
     void quotationMarksBetweenTabsAreNotKeptSilently() throws Exception {
         String row = "7\t\"Oslo\"\n";
-        Reading reading = Reading.of(row, ESCAPES, "--no-header");
-        reading.gives("7=\"Oslo\"");
-        reading.warns("ENCLOSED BY");
-        assertThat(Reading.of(row, ESCAPES, "--no-header", "--no-quotes").warnings)
-                .isEmpty();
+        Reading.of(row, ESCAPES, "--no-header").fails(1, "ENCLOSED BY");
+        Reading.of(row, ESCAPES, "--no-header", "--no-quotes").gives("7=\"Oslo\"");
         Reading.of("\"key\"\t\"value\"\n" + row, ESCAPES).fails(1, "ENCLOSED BY");
     }
 
     @Test
     void theAdviceFitsATableWithEscapes() throws Exception {
         Reading.of("key\tvalue\na\tb\tc\n", ESCAPES).fails(2, "needs a backslash");
-        assertThat(Reading.of("key\tvalue\n a\tb\n", ESCAPES).warnings)
-                .containsExactly("a key begins or ends with a space, which is kept");
+        Reading.of("key\tvalue\n a\tb\n", ESCAPES).fails(2, "would be kept; next: remove it;");
     }
 
     @Test
@@ -123,18 +118,15 @@ final class EscapedTablesTest {
     }
 
     @Test
-    void withoutTheOptionBackslashesStayAndGetAWarning() throws Exception {
+    void backslashesThatLookLikeEscapesNeedAChoice() throws Exception {
         for (String cell : List.of("one\\ntwo", "\\N", "C:\\\\Users", "goes on\\")) {
-            Reading reading = Reading.of("key\tvalue\na\t" + cell + "\n");
-            reading.gives("a=" + cell);
-            reading.warns("--escapes backslash");
-            assertThat(Reading.of("key\tvalue\na\t" + cell + "\n", "--escapes=none").warnings)
-                    .isEmpty();
+            Reading.of("key\tvalue\na\t" + cell + "\n").fails(2, "--escapes backslash");
+            Reading.of("key\tvalue\na\t" + cell + "\n", "--escapes=none").gives("a=" + cell);
         }
-        Reading.of("key,value\na,\\N\n").warns("--escapes backslash");
+        Reading.of("key,value\na,\\N\n").fails(2, "--escapes backslash");
         Reading.of("key,value\na,\"say \\\"hi\\\"\"\n").fails(2, "--escapes backslash");
-        assertThat(Reading.of("key\tvalue\na\tC:\\new\\Users\n").warnings).isEmpty();
-        assertThat(Reading.of("key,value\na,one\\ntwo\n").warnings).isEmpty();
+        assertThat(Reading.of("key\tvalue\na\tC:\\new\\Users\n").errors).isEmpty();
+        assertThat(Reading.of("key,value\na,one\\ntwo\n").errors).isEmpty();
     }
 
     @Test

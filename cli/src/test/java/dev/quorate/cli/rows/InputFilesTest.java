@@ -123,8 +123,8 @@ final class InputFilesTest {
     }
 
     @Test
-    void aPartOfAnExportAndAnOldOneGetAWarning() throws Exception {
-        read(FIRST).warns("leaves out 2 of the export's 3 data files");
+    void aPartOfAnExportIsRefusedAndAnOldOneGetsAWarning() throws Exception {
+        assertThatThrownBy(() -> read(FIRST)).hasMessageContaining("leaves out 2 of the export's 3 data files");
         summarize(Instant.parse("2020-11-04T07:28:34.028Z"));
         read("orders").warns("as it was at 2020-11-04T07:28:34.028Z");
     }
@@ -143,13 +143,12 @@ final class InputFilesTest {
     }
 
     @Test
-    void aFileThatIsStillBeingWrittenGetsAWarning() throws Exception {
+    void aFileThatIsStillBeingWrittenIsRefused() throws Exception {
         write("growing.csv", "id\na\n");
         FileSource source = source(List.of("growing.csv"));
         Files.writeString(folder.resolve("growing.csv"), "b\n", StandardOpenOption.APPEND);
-        Reading reading = new Reading();
-        source.read(reading);
-        reading.warns("the size of growing.csv has changed");
+        assertThatThrownBy(() -> source.readFiles(new Reading()))
+                .hasMessageContaining("the size of growing.csv has changed");
     }
 
     private void refuses(String cause) {

@@ -64,28 +64,43 @@ final class JsonRowsTest {
 
     @Test
     void aFieldThatDiffersOnlyInLetterCaseIsNeitherDroppedNorTakenSilently() throws Exception {
-        Reading both = read("{'key':'a','value':1,'Value':2}");
-        both.gives("a=1");
-        both.warns("'Value' is not imported");
+        read("{'key':'a','value':1,'Value':2}").fails(1, "'Value' would not be imported");
+        read("{'key':'a','value':1,'Value':2}", "--accept=unused-columns").gives("a=1");
         read("{'key':'a','ExpiresAt':1893456060}", "--row-as-json", "--expires-column=expiresAt")
-                .warns("'ExpiresAt' is taken for 'expiresAt'");
-        assertThat(read("{'Key':'a','Value':1}").warnings).isEmpty();
+                .fails(1, "'ExpiresAt' would be taken for 'expiresAt'");
+        read("{'Key':'a','Value':1}").gives("a=1");
+    }
+
+    @Test
+    void thePartsOfAKeyThatAScanPrintsAreNoData() throws Exception {
+        read("{'key':'a/b','partitionKey':'a','sortKey':'b','siblings':[{'value':'1'}]}")
+                .gives("a/b=1");
+    }
+
+    @Test
+    void anAttributeThatLooksLikeTheTablesTtlNeedsAChoice() throws Exception {
+        String item = "{'Item':{'id':{'S':'a'},'expiresAt':{'N':'1893456060'}}}";
+        read(item, "--key-attribute=id").fails(1, "'expiresAt' may be the table's TTL");
+        read(item, "--key-attribute=id", "--value-attribute=id", "--ttl-attribute=")
+                .gives("a=a");
+        read(item.replace("expires", "created"), "--key-attribute=id", "--value-attribute=id")
+                .gives("a=a");
     }
 
     @Test
     void attributesOfDynamoDbDifferByTheirLetterCase() throws Exception {
         String item = "{'Item':{'id':{'S':'a'},'End':{'N':'1893455000'}}}";
-        Reading reading = read(item, "--key-attribute=id", "--value-attribute=id", "--ttl-attribute=end");
-        reading.gives("a=a");
-        reading.warns("'End' is another attribute");
+        read(item, "--key-attribute=id", "--ttl-attribute=end").fails(1, "'End' is another attribute");
+        read(item, "--key-attribute=id", "--value-attribute=id", "--ttl-attribute=end", "--accept=letter-case")
+                .gives("a=a");
     }
 
     @Test
     void aKeyOrValueAttributeMayBeMisspelledUnlessAnItemHasThatSpelling() throws Exception {
         String items = "{'Item':{'id':{'S':'a'},'body':{'S':'1'}}}\n{'Item':{'id':{'S':'b'},'Body':{'S':'2'}}}";
-        Reading misspelled = read(items, "--key-attribute=ID", "--value-attribute=id", "--ttl-attribute=");
-        misspelled.gives("a=a", "b=b");
-        misspelled.warns("'id' is taken for 'ID'");
+        read(items, "--key-attribute=ID").fails(1, "'id' would be taken for 'ID'");
+        read(items, "--key-attribute=ID", "--value-attribute=id", "--accept=letter-case")
+                .gives("a=a", "b=b");
 
         Reading mixed = read(items, "--key-attribute=id", "--value-attribute=body");
         assertThat(mixed.values()).containsExactly("a=1");
@@ -147,21 +162,21 @@ final class JsonRowsTest {
     }
 
     @Test
-    void aForgottenSortKeyGetsAWarning() throws Exception {
+    void aForgottenSortKeyStopsTheImport() throws Exception {
         String items = ITEM + ITEM.replace("\"7\"", "\"8\"");
-        read(items, "--key-attribute=pk", "--ttl-attribute=end").warns("sort key");
-        assertThat(read(items, "--key-attribute=pk", "--key-attribute=sk", "--ttl-attribute=end").warnings)
-                .isEmpty();
+        read(items, "--key-attribute=pk", "--ttl-attribute=end").fails(2, "sort key");
+        assertThat(read(items, "--key-attribute=pk", "--key-attribute=sk", "--ttl-attribute=end").rows)
+                .hasSize(2);
     }
 
     @Test
-    void anExpiryThatMayNotBeMeantOrIsNotFoundGetsAWarning() throws Exception {
+    void anExpiryThatMayNotBeMeantNeedsAChoiceAndOneThatIsNotFoundGetsAWarning() throws Exception {
         String row = "{'key':'a','ttl':300}";
-        read(row, "--row-as-json").warns("--ttl-column ''");
+        read(row, "--row-as-json").fails(1, "--ttl-column ''");
         read(row, "--row-as-json", "--ttl-column=life").warns("without the field 'life'");
         read(row, "--row-as-json", "--expires-column=end").warns("without the field 'end'");
-        assertThat(read(row, "--row-as-json", "--ttl-column=ttl").warnings).isEmpty();
-        assertThat(read(row, "--row-as-json", "--ttl-column", "").warnings).isEmpty();
+        assertThat(read(row, "--row-as-json", "--ttl-column=ttl").errors).isEmpty();
+        assertThat(read(row, "--row-as-json", "--ttl-column", "").errors).isEmpty();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.Lifetimes;
+import dev.quorate.cli.terminal.Separator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,17 +30,38 @@ final class Reading implements RowSink {
     final List<String> errors = new ArrayList<>();
 
     final Set<String> warnings = new LinkedHashSet<>();
+    final Set<Hazard> accepted = EnumSet.noneOf(Hazard.class);
 
     static Reading of(String text, String... options) throws InterruptedException {
         return of(text.getBytes(UTF_8), options);
     }
 
     static Reading of(byte[] bytes, String... options) throws InterruptedException {
-        return of(new ByteArrayInputStream(bytes), options(options));
+        return into(null, bytes, options);
+    }
+
+    /** @param separator of the bucket; null if it has none */
+    static Reading into(Separator separator, byte[] bytes, String... options) throws InterruptedException {
+        Arguments arguments = CommandLine.populateCommand(new Arguments(), options);
+        arguments.files.useSeparatorOfBucket(separator);
+        return of(new ByteArrayInputStream(bytes), arguments.files, arguments.accepted);
+    }
+
+    private static final class Arguments {
+        @CommandLine.Mixin
+        FileOptions files = new FileOptions();
+
+        @CommandLine.Option(names = "--accept", split = ",")
+        Set<Hazard> accepted = EnumSet.noneOf(Hazard.class);
     }
 
     static Reading of(InputStream in, FileOptions options) throws InterruptedException {
+        return of(in, options, Set.of());
+    }
+
+    static Reading of(InputStream in, FileOptions options, Set<Hazard> accepted) throws InterruptedException {
         Reading reading = new Reading();
+        reading.accepted.addAll(accepted);
         try {
             FileSource.read("in", in, options, Clock.fixed(NOW, ZoneOffset.UTC), reading);
         } catch (CommandFailure failure) {
@@ -101,5 +124,10 @@ final class Reading implements RowSink {
     @Override
     public void warn(Row.Origin origin, String text) {
         warnings.add(text);
+    }
+
+    @Override
+    public boolean accepts(Hazard hazard) {
+        return accepted.contains(hazard);
     }
 }

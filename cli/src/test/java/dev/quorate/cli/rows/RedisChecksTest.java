@@ -13,7 +13,7 @@ final class RedisChecksTest {
     private static final String STALE = REPLICA.replace(":up", ":down\r\nmaster_link_down_since_seconds:90");
 
     private final Reading reading = new Reading();
-    private final RedisChecks checks = new RedisChecks(new Row.Origin("redis", 0), 1, false, reading);
+    private final RedisChecks checks = new RedisChecks(new Row.Origin("redis", 0), true, false, reading);
 
     @Test
     void theSamePrimaryOnANewConnectionNeedsNoWord() {
@@ -33,7 +33,7 @@ final class RedisChecksTest {
     void aReplicaWithoutItsPrimaryIsRefusedUnlessThatIsAllowed() {
         assertThatThrownBy(() -> checks.check(STALE, false))
                 .hasMessageContainingAll("'cache:6379'", "90s", "nothing was written");
-        new RedisChecks(new Row.Origin("redis", 0), 1, true, reading).check(STALE, false);
+        new RedisChecks(new Row.Origin("redis", 0), true, true, reading).check(STALE, false);
         reading.warns("not in sync");
     }
 
@@ -52,9 +52,19 @@ final class RedisChecksTest {
     }
 
     @Test
-    void keysElsewhereGetAWarning() {
-        checks.check(PRIMARY.replace("cluster_enabled:0", "cluster_enabled:1") + "db10:keys=1\r\n", false);
-        assertThat(reading.warnings).hasSize(2);
-        assertThat(String.join("\n", reading.warnings)).contains("Redis Cluster", "database 10");
+    void aScanThatMayHaveMetARestartIsIncomplete() {
+        checks.check("", false);
+        assertThatThrownBy(() -> checks.check("", true)).hasMessageContaining("the import is incomplete");
+    }
+
+    @Test
+    void keysElsewhereNeedAChoice() {
+        String ofCluster = PRIMARY.replace("cluster_enabled:0", "cluster_enabled:1");
+        assertThatThrownBy(() -> checks.check(ofCluster, false)).hasMessageContaining("Redis Cluster");
+        reading.accepted.add(Hazard.PARTIAL_SOURCE);
+        checks.check(ofCluster, false);
+
+        RedisChecks withoutNumber = new RedisChecks(new Row.Origin("redis", 0), false, false, reading);
+        assertThatThrownBy(() -> withoutNumber.check(PRIMARY, false)).hasMessageContaining("database 1 has keys");
     }
 }

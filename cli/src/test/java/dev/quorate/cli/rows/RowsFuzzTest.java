@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -51,7 +52,7 @@ final class RowsFuzzTest {
 
     @Test
     void anyTextComesBackUnchanged() throws Exception {
-        FileOptions options = Reading.options();
+        FileOptions options = Reading.options("--escapes=none");
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             char delimiter = ",;\t|".charAt(random.nextInt(4));
@@ -70,7 +71,8 @@ final class RowsFuzzTest {
                         .append(end);
             }
             byte[] bytes = file.toString().getBytes(random.nextBoolean() ? UTF_8 : StandardCharsets.UTF_16);
-            assertThat(Reading.of(new ByteArrayInputStream(bytes), options).values())
+            assertThat(Reading.of(new ByteArrayInputStream(bytes), options, EnumSet.allOf(Hazard.class))
+                            .values())
                     .as("seed %d", seed)
                     .isEqualTo(expected);
         }
@@ -78,7 +80,7 @@ final class RowsFuzzTest {
 
     @Test
     void anyTextComesBackFromTheEscapesOfADatabase() throws Exception {
-        FileOptions options = Reading.options("--escapes=backslash");
+        FileOptions options = Reading.options("--escapes=backslash", "--no-quotes");
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             boolean mysql = random.nextBoolean();
@@ -93,7 +95,10 @@ final class RowsFuzzTest {
                         .append(escaped(value, mysql))
                         .append('\n');
             }
-            assertThat(Reading.of(new ByteArrayInputStream(file.toString().getBytes(UTF_8)), options)
+            assertThat(Reading.of(
+                                    new ByteArrayInputStream(file.toString().getBytes(UTF_8)),
+                                    options,
+                                    EnumSet.allOf(Hazard.class))
                             .values())
                     .as("seed %d", seed)
                     .isEqualTo(expected);
@@ -179,7 +184,7 @@ final class RowsFuzzTest {
     @Test
     void noUrlShowsItsPassword() {
         assertThat(RedisUrl.parse("rediss://app:a%25+@/:b@[::1]:7/2", "other"))
-                .isEqualTo(new RedisUrl(true, "app", "a%+@/:b", "[::1]", 7, 2));
+                .isEqualTo(new RedisUrl(true, "app", "a%+@/:b", "[::1]", 7, 2, true));
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             String shown;

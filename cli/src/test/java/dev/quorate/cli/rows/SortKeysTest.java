@@ -18,12 +18,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Keys of several parts, for a bucket with the separator #. */
 class SortKeysTest {
     private static Reading read(String text, String... more) throws InterruptedException {
-        FileOptions options = Reading.options(Stream.concat(
+        String[] options = Stream.concat(
                         Stream.of("--key-column=p", "--key-column=s", "--value-column=v", "--ttl-attribute="),
                         Stream.of(more))
-                .toArray(String[]::new));
-        options.useSeparatorOfBucket(Separator.parse("#"));
-        return Reading.of(new ByteArrayInputStream(text.replace('\'', '"').getBytes(UTF_8)), options);
+                .toArray(String[]::new);
+        return Reading.into(Separator.parse("#"), text.replace('\'', '"').getBytes(UTF_8), options);
     }
 
     private static String item(String partitionKey, String sortKey) {
@@ -120,36 +119,36 @@ class SortKeysTest {
     }
 
     @Test
-    void wholeNumbersThatAHandleWouldReadAsTextsGetAWarning() throws Exception {
+    void wholeNumbersThatAHandleWouldReadAsTextsStopTheImport() throws Exception {
         String table = "p,s,v\na,1,x\na,2,x\n";
 
-        read(table).warns("trim would delete");
-        read("p,s,v\na,09,x\na,10,x\n").warns("--sort-key-type number");
-        read("{'p':'a','s':1,'v':'x'}").warns("--sort-key-type number");
+        read(table).fails(2, "trim would delete");
+        read("p,s,v\na,09,x\na,10,x\n").fails(2, "--sort-key-type number");
+        read("{'p':'a','s':1,'v':'x'}").fails(1, "--sort-key-type number");
         for (String choice : List.of("--sort-key-type=number", "--sort-key-type=text", "--sort-key-digits=0")) {
-            assertThat(read(table, choice).warnings).as(choice).isEmpty();
+            assertThat(read(table, choice).rows).as(choice).hasSize(2);
         }
-        assertThat(read("p,s,v\na,00000000000000000017,x\n").warnings).isEmpty();
+        read("p,s,v\na,00000000000000000017,x\n").gives("a#00000000000000000017=x");
     }
 
     @Test
-    void aPartitionKeyThatAHandleWouldEscapeGetsAWarning() throws Exception {
+    void aPartitionKeyThatAHandleWouldEscapeStopsTheImport() throws Exception {
         String table = "p,s,v\n50%,a,x\n";
 
-        read(table).gives("50%#a=x");
-        read(table).warns("a partition key contains %");
-        read("{'p':'50%','s':'a','v':'x'}").warns("a partition key contains %");
-        read(item("'S':'50%'", "'S':'a'")).warns("a partition key contains %");
-        assertThat(read(table, "--sort-key-type=text").warnings).isEmpty();
-        assertThat(read(table, "--hex-partition-key").warnings).isEmpty();
+        read(table, "--accept=unescaped-keys").gives("50%#a=x");
+        read(table).fails(2, "a partition key contains %");
+        read("{'p':'50%','s':'a','v':'x'}").fails(1, "a partition key contains %");
+        read(item("'S':'50%'", "'S':'a'")).fails(1, "a partition key contains %");
+        assertThat(read(table, "--sort-key-type=text").errors).isEmpty();
+        assertThat(read(table, "--hex-partition-key").errors).isEmpty();
     }
 
     @Test
-    void filesWithoutTypesGetAWarningIfNumbersDifferInLength() throws Exception {
-        read("p,s,v\na,9,x\na,10,x\n").warns("--sort-key-digits");
-        read("{'p':'a','s':9,'v':'x'}\n{'p':'a','s':10,'v':'x'}").warns("--sort-key-digits");
-        read("p,s,v\na,b,x\na,9,x\na,10,x\n").warns("numbers that sort as text");
-        assertThat(read("p,s,v\na,b,x\na,09,x\na,10,x\n").warnings).isEmpty();
+    void filesWithoutTypesAreRefusedIfNumbersDifferInLength() throws Exception {
+        read("p,s,v\na,9,x\na,10,x\n").fails(2, "--sort-key-digits");
+        read("{'p':'a','s':9,'v':'x'}\n{'p':'a','s':10,'v':'x'}").fails(1, "--sort-key-digits");
+        read("p,s,v\na,b,x\na,9,x\na,10,x\n").fails(4, "numbers that would sort as text");
+        assertThat(read("p,s,v\na,b,x\na,09,x\na,10,x\n").errors).isEmpty();
         read("p,s,v\na,9.0,x\na,0010,x\n", "--sort-key-digits=2").gives("a#09=x", "a#10=x");
         read("p,s,v\na,1.000,x\n", "--sort-key-digits=4").fails(2, "digits alone");
     }

@@ -32,11 +32,10 @@ final class TableRowsTest {
                 CLEAN + ", ,\n",
                 CLEAN.replace("007,Zoë €,60", "\"007\",\"Zoë €\",\"60\"").replace("c,1.50,", "\"c\",\"1.50\",\"\""),
                 "ttl,value,key\n60,Zoë €,007\n,\"two\nlines \"\"x\"\"\",b\n,1.50,c\n",
-                CLEAN.replaceAll("(?<!two)\n", ",Remarks\n"),
+                CLEAN.replaceAll("(?<!two)\n", ",\n").replace("ttl,", "ttl,Remarks"),
                 CLEAN.replace("ttl", "ttl\u00a0"),
                 CLEAN.replace(',', ';').replace("60", "60,0"),
                 "# Exported: 2030-01-01, 12:00\n# Source: shop\n" + CLEAN,
-                "Details,Values,\n" + CLEAN,
                 "sep=;\n" + CLEAN.replace(',', ';'),
                 "\"Key; figures, 2030\nKey\n,,\n" + CLEAN)) {
             Reading.of(variant).gives(VALUES);
@@ -101,16 +100,19 @@ final class TableRowsTest {
 
     @Test
     void aKeyOfBlanksIsARowAlsoIfItsValueIsEmpty() throws Exception {
-        Reading.of("key,value,expires\n\" \",,\n  ,,\n\"\t\",\"\n\",\n\u3000,,\n,,\n \n")
+        Reading.of("key,value,expires\n\" \",,\n  ,,\n\"\t\",\"\n\",\n\u3000,,\n,,\n \n", "--spaces=keep")
                 .gives(" =", "  =", "\t=\n", "\u3000=");
-        Reading.of("key,value\n , \n\" \",\n", "--spaces=trim").gives(" =");
+        Reading.of("key,value\n , \n\" \",\n", "--spaces=trim", "--accept=odd-keys")
+                .gives(" =");
     }
 
     @Test
-    void keysThatAToolHasChangedGetAWarning() throws Exception {
-        Reading.of("key,value\n4.00639E+12,pen\n").warns("rounded");
-        Reading.of("\ufeffa,1\n\ufeffb,2\n", "--no-header").warns("byte order mark");
-        Reading.of("\"key\",\"value\"\n\ufeff\"key\",\"value\"\n").warns("byte order mark");
+    void keysThatAToolHasChangedStopTheImport() throws Exception {
+        Reading.of("key,value\n4.00639E+12,pen\n").fails(2, "rounded");
+        Reading.of("\ufeffa,1\n\ufeffb,2\n", "--no-header").fails(2, "byte order mark");
+        Reading.of("\"key\",\"value\"\n\ufeff\"key\",\"value\"\n").fails(2, "byte order mark");
+        Reading.of("key,value\na ,pen\n").fails(2, "--spaces trim");
+        Reading.of("key,value\n4.00639E+12,pen\n", "--accept=odd-keys").gives("4.00639E+12=pen");
     }
 
     @Test
@@ -168,8 +170,25 @@ final class TableRowsTest {
                 .gives("a=\"b\"+5");
         Reading.of("a;1,5\n", "--no-header").fails(1, "--delimiter");
         Reading.of("a,b,value\nx/y,z,1\n", "--key-column=a", "--key-column=b").fails(2, "--key-separator");
-        assertThat(Reading.of("key,value,expiry\na,b,5\n").warnings)
-                .containsExactly("the column 'expiry' is not imported");
+    }
+
+    @Test
+    void columnsAreLeftOutOnlyByChoice() throws Exception {
+        String table = "key,value,expiry\na,b,5\n";
+        Reading.of(table).fails(2, "the column 'expiry' would not be imported");
+        Reading.of(table, "--accept=unused-columns").gives("a=b");
+        Reading.of(CLEAN.replaceAll("(?<!two)\n", ",Remarks\n"), "--accept=unused-columns")
+                .gives(VALUES);
+        Reading.of(table, "--value-column=value").warns("the column 'expiry' is not imported");
+        Reading.of("key,,value\na,5,b\n", "--row-as-json").fails(2, "column 2, which has no name");
+    }
+
+    @Test
+    void aRowAboveTheHeaderStopsTheImportAndATitleDoesNot() throws Exception {
+        Reading.of("a,1\nkey,value\nb,2\n").fails(2, "looks like a row");
+        Reading.of("a,1\nkey,value\nb,2\n", "--accept=unclear-header").gives("b=2");
+        Reading.of("Details,Values,\n" + CLEAN, "--accept=unclear-header").gives(VALUES);
+        Reading.of("Carts,\nkey,value\nb,2\n").gives("b=2");
     }
 
     @Test
@@ -188,28 +207,28 @@ final class TableRowsTest {
     }
 
     @Test
-    void anApplicationsColumnThatBecomesTheExpiryGetsAWarning() throws Exception {
-        Reading.of("key,expires\na,2031-01-01T00:00:00Z\n", "--row-as-json").warns("--expires-column ''");
+    void anApplicationsColumnBecomesTheExpiryOnlyByChoice() throws Exception {
+        Reading.of("key,expires\na,2031-01-01T00:00:00Z\n", "--row-as-json").fails(2, "--expires-column ''");
     }
 
     @Test
-    void rowsBetweenTwoStrayQuotationMarksGetAWarning() throws Exception {
-        Reading.of("key\tvalue\na\t\"Hello\nb\tx\nc\tscreen 15\"\n").warns("--no-quotes");
-        assertThat(Reading.of(CLEAN.replace(',', '\t')).warnings).isEmpty();
+    void rowsBetweenTwoStrayQuotationMarksStopTheImport() throws Exception {
+        Reading.of("key\tvalue\na\t\"Hello\nb\tx\nc\tscreen 15\"\n").fails(2, "--no-quotes");
+        assertThat(Reading.of(CLEAN.replace(',', '\t')).errors).isEmpty();
+        Reading.of("key\tvalue\na\t\"x\ty\nz\"\n").gives("a=x\ty\nz");
     }
 
     @Test
-    void aSecondHeaderInAnotherOrderGetsAWarning() throws Exception {
-        Reading.of("key,value\na,1\nValue,Key\n2,b\n").warns("another order");
-        assertThat(Reading.of("key,value\na,1\n\ufeffValue,Key\n2,b\n").warnings)
-                .satisfiesExactly(
-                        first -> assertThat(first).contains("another order"),
-                        second -> assertThat(second).contains("byte order mark"));
+    void aSecondHeaderInAnotherOrderStopsTheImport() throws Exception {
+        Reading.of("key,value\na,1\nValue,Key\n2,b\n").fails(3, "another order");
+        Reading.of("key,value\na,1\n\ufeffValue,Key\n2,b\n").fails(3, "another order");
+        Reading.of("key,value\na,1\n\ufeffValue,Key\n2,b\n", "--accept=unclear-header")
+                .fails(3, "byte order mark");
     }
 
     @Test
-    void aRowOfTotalsGetsAWarning() throws Exception {
-        assertThat(Reading.of(CLEAN + "Total,,60").warnings)
+    void aRowOfTotalsStopsTheImport() throws Exception {
+        assertThat(Reading.of(CLEAN + "Total,,60").errors)
                 .singleElement()
                 .asString()
                 .contains("'Total'");

@@ -251,7 +251,11 @@ final class BulkTrial {
     /** Looks at the owners before any read can repair them. */
     private void repeat(Filling filling, String options, ClusterNode asked) {
         String command = filling.job().command() + filling.job().repeat() + options;
-        data.succeeds(command);
+        Ended ended = data.kvctl(command);
+        // While the node is down, a write with an unknown outcome cannot be settled, and the command asks for the later
+        // run.
+        boolean unsettled = options.isEmpty() && ended.err().contains("--all-owners");
+        assertThat(ended.exitCode()).as("%s; %s", ended, replay).isEqualTo(unsettled ? 9 : 0);
         sources.get(filling.type())
                 .forEach((key, values) -> assertThat(data.holders(asked, filling.target(), key, values))
                         .as("owners of %s after %s; %s", key, command, replay)

@@ -164,6 +164,33 @@ final class FolderSnapshotIT {
         }
     }
 
+    @Test
+    void theNightlyJobSparesASnapshotUnderItsRestoreAndItsRemovalEndsThat() throws Exception {
+        try (Cluster living = Cluster.start(folder.resolve("living"), plan(1, "store"));
+                Cluster fresh = Cluster.prepare(folder.resolve("fresh"), plan(1, "store"))) {
+            succeeds(living, "snapshot create saturday --upload --keep 1s");
+            // The damage keeps the restore from ending.
+            flipTablesOf("n1");
+            StoreCommands.startWaiting(fresh, living);
+            String restore = "cluster init --from-snapshot saturday";
+            Polls.sparingly("the node has tried to fetch")
+                    .until(() -> kvctl(fresh, restore + " --wait 1ms").err().contains("checksum"));
+
+            AtomicInteger nights = new AtomicInteger();
+            Polls.sparingly("the job has met the restore")
+                    .until(() -> succeeds(
+                                    living, "snapshot create night" + nights.incrementAndGet() + " --upload --keep 1s")
+                            .err()
+                            .contains("because a restore reads it"));
+
+            succeeds(living, "snapshot rm --stored saturday --yes");
+            fresh.node(1).abandon();
+            fresh.node(1).awaitEnd();
+            fresh.node(1).start();
+            assertComplains(kvctl(fresh, restore + PATIENT), 4, "was removed from the store");
+        }
+    }
+
     private static void startEmpty(ClusterNode node) throws IOException, InterruptedException {
         node.abandon();
         node.awaitEnd();

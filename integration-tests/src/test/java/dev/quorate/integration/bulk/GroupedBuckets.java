@@ -74,7 +74,7 @@ record GroupedBuckets(Cluster cluster, Path folder) {
         for (String type : List.of("siblings", "latest", "linearizable", "counter", "set")) {
             String bucket = "grouped-" + type;
             succeeds("bucket create " + bucket + " --separator / --type " + type);
-            succeeds("import @numbers.csv -b " + bucket);
+            succeeds("import @numbers.csv --accept whole-sets -b " + bucket);
 
             assertThat(lines("del --prefix g1/ --start g1/1 --end g1/4 --yes -b " + bucket))
                     .containsExactly("3 keys deleted");

@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.process.Complaints;
 import dev.quorate.integration.process.Orphans;
 import dev.quorate.integration.process.Programs;
 import dev.quorate.integration.process.Programs.Ended;
@@ -118,7 +119,10 @@ final class ImportIT {
         kvctl("bucket create short --longest-life 1d");
         String row = "{\"bucket\":\"short\",\"key\":\"a\",\"value\":1,\"ttl\":\"1h\"}";
         assertThat(imports(row).err()).doesNotContain("warning");
-        assertThat(imports(row.replace("1h", "2d")).err()).contains("line 1: values expire earlier");
+        String longer = Files.writeString(folder.resolve("longer"), row.replace("1h", "2d"))
+                .toString();
+        Complaints.assertComplains(cluster.kvctl("import", longer), 9, "maximum TTL");
+        kvctl("import --accept shorter-ttl " + longer);
     }
 
     private void importWhileANodeIsKilled() throws Exception {
@@ -143,12 +147,15 @@ final class ImportIT {
                     "ImportIT: peak memory of kvctl: %s after %d rows, %s after %d%n",
                     early, ROWS / 10, peakMemory(process), ROWS);
         }
-        String said = awaitSuccess(process);
+        String said = awaitEnd(process);
         System.out.printf(
                 "ImportIT: %.0f rows a second with a node killed and started%n%s", rate(ROWS, beganNanos), said);
         if (said.contains("--all-owners")) {
-            // The node was not ready for reads in time, and the warning asks for this.
+            // The node was not ready for reads in time, and the command asks for this.
+            assertThat(process.exitValue()).as(said).isEqualTo(9);
             importAll("import --all-owners");
+        } else {
+            assertThat(process.exitValue()).as(said).isZero();
         }
         assertExportEqualsInput("default");
     }
@@ -271,12 +278,15 @@ final class ImportIT {
         return process;
     }
 
-    private String awaitSuccess(Process process) throws Exception {
+    private void awaitSuccess(Process process) throws Exception {
+        String said = awaitEnd(process);
+        assertThat(process.exitValue()).as("exit code of kvctl: %s", said).isZero();
+    }
+
+    private String awaitEnd(Process process) throws Exception {
         boolean ended = process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         String said = Files.readString(folder.resolve("kvctl.log"));
-        assertThat(ended && process.exitValue() == 0)
-                .as("success of kvctl: %s", said)
-                .isTrue();
+        assertThat(ended).as("end of kvctl: %s", said).isTrue();
         return said;
     }
 

@@ -57,7 +57,7 @@ final class RescuedWritesIT {
             checkTheList();
             killDuringAnApply();
             Polls.sparingly("all is applied")
-                    .until(() -> kvctl("rescue apply --yes").exitCode() == 0);
+                    .until(() -> kvctl("rescue apply --yes").exitCode() == 9);
             checkTheStore();
 
             assertThat(output("rescue ls").lines()).singleElement().asString().contains("views");
