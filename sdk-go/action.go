@@ -23,6 +23,8 @@ type Action struct {
 	kind   actionKind
 	value  []byte
 	amount int64
+	// keepUnknown is that of the codec of a put.
+	keepUnknown func(encoded []byte, replaced [][]byte) ([]byte, error)
 
 	conditions      int
 	ifPresent       bool

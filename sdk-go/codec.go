@@ -19,6 +19,13 @@ type Codec[T any] struct {
 	// Resolve makes one value of two or more siblings. If it is nil, getting a key with siblings fails
 	// with [ReasonConflict].
 	Resolve func(oldestFirst []T) T
+	// DropUnknown makes a change store just what Encode returns. Otherwise, if the bytes are JSON,
+	// [Bucket.Update] keeps the members and digits that Decode and Encode would lose, and so does a put in
+	// [Client.Transact] of a key that the function has read.
+	DropUnknown bool
+
+	// foldsNames is true if Decode matches the names of members without regard to case.
+	foldsNames bool
 
 	// Only sets, maps and counters have the remaining fields.
 	kind      kvpb.MergedValue_Kind
@@ -64,9 +71,17 @@ func Integer() Codec[int64] {
 // a function of your own.
 //
 // Strings that are not UTF-8 and structs without exported fields fail with [ReasonCodecFailed],
-// because JSON would lose their content.
+// because JSON would lose their content. So does a stored integer that a float would round, also in
+// an any. Read it into an int64 or a json.Number, or use [ExactJSON].
 func JSON[T any](resolve func(oldestFirst []T) T) Codec[T] {
-	return Codec[T]{Encode: encodeJSON[T], Decode: decodeJSON[T], Resolve: resolve}
+	return Codec[T]{Encode: encodeJSON[T], Decode: jsonDecoder[T](false), Resolve: resolve, foldsNames: true}
+}
+
+// ExactJSON is like [JSON], but gives an any each number as a json.Number, which has all its digits.
+func ExactJSON[T any](resolve func(oldestFirst []T) T) Codec[T] {
+	codec := JSON(resolve)
+	codec.Decode = jsonDecoder[T](true)
+	return codec
 }
 
 // Latest is a resolver that keeps the last write by the nodes' clocks, and drops the others. With it,

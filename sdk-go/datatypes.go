@@ -2,6 +2,7 @@ package quorate
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"math/big"
 	"slices"
@@ -36,7 +37,7 @@ func Set() Codec[[]string] {
 
 // Map returns a codec for a map of strings, in which concurrent changes merge name by name. Of
 // concurrent changes to one name, the later one by the clients' clocks wins. Change a map with
-// [Bucket.Update].
+// [Bucket.Update]. If a removed name might return, reading the key fails with a [MapConflictError].
 func Map() Codec[map[string]string] {
 	fromEntries := func(live entries) (map[string]string, error) { return live, nil }
 	toEntries := func(value map[string]string, _ entries, _ string) entries { return value }
@@ -84,8 +85,8 @@ func mergingCodec[T any](
 	kind kvpb.MergedValue_Kind, fromEntries func(entries) (T, error), toEntries func(T, entries, string) entries,
 ) Codec[T] {
 	decode := func(data []byte) (zero T, err error) {
-		state := mergedValue{}
-		if err := state.merge(kind, data); err != nil {
+		state, err := mergeSiblings(kind, data)
+		if err != nil {
 			return zero, err
 		}
 		return fromEntries(state.live())
@@ -98,10 +99,40 @@ func (c Codec[T]) merges() bool {
 	return c.kind != kvpb.MergedValue_KIND_UNSPECIFIED
 }
 
-func (c Codec[T]) decodeMerged(siblings []*kvpb.Sibling) (zero T, err error) {
-	state, err := mergeSiblings(c.kind, siblings)
+// hasRemovals reports whether this is the codec of a set or map.
+func (c Codec[T]) hasRemovals() bool {
+	return c.merges() && c.kind != kvpb.MergedValue_KIND_COUNTER
+}
+
+// MapConflictError says that the siblings of a map cannot be merged, because one may have removed names
+// of another and forgotten that. It is wrapped in an [*Error] with [ReasonConflict].
+type MapConflictError struct {
+	// Siblings holds the map of each sibling, oldest first. The items of a [Set] are names with empty values.
+	Siblings []map[string]string
+	// Context resolves the conflict as the [Options.Context] of a [Bucket.Put] of the right map.
+	Context []byte
+
+	inDoubt int
+}
+
+// Error counts the names in doubt, and shows none.
+func (e *MapConflictError) Error() string {
+	return fmt.Sprintf("one of %d siblings has forgotten its oldest removals, and may have removed %d names of the others; "+
+		"choose from the Siblings of the MapConflictError, and put the result with its Context", len(e.Siblings), e.inDoubt)
+}
+
+func (c Codec[T]) decodeMerged(siblings [][]byte, context []byte) (zero T, err error) {
+	state, err := mergeSiblings(c.kind, siblings...)
 	if err != nil {
 		return zero, err
+	}
+	if len(state.inDoubt) > 0 {
+		conflict := &MapConflictError{Context: context, inDoubt: len(state.inDoubt)}
+		for _, sibling := range siblings {
+			alone, _ := mergeSiblings(c.kind, sibling) // The merge has checked it.
+			conflict.Siblings = append(conflict.Siblings, alone.live())
+		}
+		return zero, conflict
 	}
 	data, err := state.encode(c.kind)
 	if err != nil {
@@ -111,8 +142,8 @@ func (c Codec[T]) decodeMerged(siblings []*kvpb.Sibling) (zero T, err error) {
 }
 
 // encodeChange returns the bytes that replace the siblings, and the value that a reader gets from them.
-func (c Codec[T]) encodeChange(siblings []*kvpb.Sibling, value T, writer string) (stored T, data []byte, err error) {
-	state, err := mergeSiblings(c.kind, siblings)
+func (c Codec[T]) encodeChange(siblings [][]byte, value T, writer string) (stored T, data []byte, err error) {
+	state, err := mergeSiblings(c.kind, siblings...)
 	if err != nil {
 		return stored, nil, err
 	}

@@ -50,7 +50,7 @@ func (e *Error) Error() string {
 	return text
 }
 
-// Unwrap returns the error of the context or the codec, if that was the cause.
+// Unwrap returns the error of the context or the codec, or a [*MapConflictError], if that was the cause.
 func (e *Error) Unwrap() error {
 	return e.cause
 }
@@ -82,6 +82,11 @@ func invalidRequest(key, format string, args ...any) error {
 func refused(err error, reasons ...string) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && !e.OutcomeUnknown && e.hasReason(reasons...)
+}
+
+func isMapConflict(err error) bool {
+	_, ok := errors.AsType[*MapConflictError](err)
+	return ok
 }
 
 func outcomeUnknown(err error) bool {

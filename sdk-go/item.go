@@ -43,10 +43,11 @@ func (i Item[T]) IfValue(value T) Item[T] {
 	return i
 }
 
-// Put stores a value.
+// Put stores a value. In [Client.Transact], the JSON of a key that the function has read keeps what the codec
+// does not know, as in [Bucket.Update].
 func (i Item[T]) Put(value T) Action {
 	a := i.action(putKey).TTL(i.bucket.options.TTL)
-	a.value = i.encode(value, &a)
+	a.value, a.keepUnknown = i.encode(value, &a), i.bucket.codec.keepUnknown
 	if i.bucket.options.KeepTTL {
 		return a.KeepTTL(true)
 	}

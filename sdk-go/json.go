@@ -1,11 +1,13 @@
 package quorate
 
 import (
+	"bytes"
 	"encoding"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -18,10 +20,22 @@ var (
 	textMarshaler = reflect.TypeFor[encoding.TextMarshaler]()
 )
 
-func decodeJSON[T any](data []byte) (T, error) {
-	var value T
-	err := json.Unmarshal(data, &value)
-	return value, err
+func jsonDecoder[T any](useNumber bool) func([]byte) (T, error) {
+	floatBits := sync.OnceValue(func() int { return narrowestFloat(reflect.TypeFor[T](), useNumber, map[reflect.Type]bool{}) })
+	return func(data []byte) (value T, err error) {
+		// A decoder would not look behind the value, so invalid JSON goes to Unmarshal for its error.
+		if useNumber && json.Valid(data) {
+			decoder := json.NewDecoder(bytes.NewReader(data))
+			decoder.UseNumber()
+			err = decoder.Decode(&value)
+		} else {
+			err = json.Unmarshal(data, &value)
+		}
+		if err != nil {
+			return value, err
+		}
+		return value, roundedInteger(data, &value, floatBits())
+	}
 }
 
 func encodeJSON[T any](value T) ([]byte, error) {

@@ -1,7 +1,11 @@
 package quorate
 
 import (
+	"encoding/hex"
+	"maps"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"quorate.dev/sdk-go/internal/kvpb"
@@ -9,7 +13,7 @@ import (
 
 func TestACounterBeyondInt64IsNotCutOff(t *testing.T) {
 	for _, share := range []string{"9223372036854775807", "9223372036854775808", "many"} {
-		state := mergedValue{}
+		state, _ := mergeSiblings(kvpb.MergedValue_KIND_COUNTER)
 		state.changeTo(entries{"a": share, "b": "1"}, 1)
 		stored, err := state.encode(kvpb.MergedValue_KIND_COUNTER)
 		if err != nil {
@@ -22,10 +26,40 @@ func TestACounterBeyondInt64IsNotCutOff(t *testing.T) {
 }
 
 func TestAChangeSupersedesAnEntryOfAClockThatIsAhead(t *testing.T) {
-	state := mergedValue{}
+	state, _ := mergeSiblings(kvpb.MergedValue_KIND_MAP)
 	state.changeTo(entries{"city": "Oslo"}, 9000)
 	state.changeTo(entries{"city": "Rome"}, 1000)
-	expectEqual(t, state["city"].GetStamp(), 9001)
+	expectEqual(t, state.changes["city"].GetStamp(), 9001)
+}
+
+func TestMapsFollowTheSharedVectors(t *testing.T) {
+	repeat := regexp.MustCompile(`\((\w+)\*(\d+)\)`)
+	expand := func(text string) string {
+		return repeat.ReplaceAllStringFunc(text, func(part string) string {
+			fields := repeat.FindStringSubmatch(part)
+			return strings.Repeat(fields[1], numbers(t, fields[2])[0])
+		})
+	}
+	for _, row := range vectors(t, "map-vectors.csv") {
+		var siblings [][]byte
+		for digits := range strings.FieldsSeq(expand(row[1])) {
+			sibling, err := hex.DecodeString(digits)
+			noError(t, err)
+			siblings = append(siblings, sibling)
+		}
+		wanted := entries{}
+		for name := range strings.FieldsSeq(row[3]) {
+			wanted[name] = "v"
+		}
+		state, err := mergeSiblings(kvpb.MergedValue_KIND_MAP, siblings...)
+		noError(t, err)
+		inDoubt := strings.Join(slices.Sorted(maps.Keys(state.inDoubt)), " ")
+		state.changeTo(wanted, uint64(numbers(t, row[2])[0]))
+		written, err := state.encode(kvpb.MergedValue_KIND_MAP)
+		if err != nil || inDoubt != row[4] || hex.EncodeToString(written) != expand(row[5]) {
+			t.Errorf("%s: %q in doubt, and %x written (%v)", row[0], inDoubt, written, err)
+		}
+	}
 }
 
 func TestASetRefusesAnItemThatIsNotUTF8(t *testing.T) {
@@ -41,7 +75,7 @@ func FuzzMergingAValueWithItselfChangesNothing(f *testing.F) {
 	f.Add([]byte("\x08\x01\x09\x01"))
 	f.Fuzz(func(t *testing.T, stored []byte) {
 		items, err := Set().Decode(stored)
-		merged, mergeErr := Set().decodeMerged([]*kvpb.Sibling{{Value: stored}, {Value: stored}})
+		merged, mergeErr := Set().decodeMerged([][]byte{stored, stored}, nil)
 		if (err == nil) != (mergeErr == nil) || !slices.Equal(items, merged) {
 			t.Errorf("%q (%v) became %q (%v)", items, err, merged, mergeErr)
 		}

@@ -47,6 +47,15 @@ func (e *txEntry) add(action Action) error {
 	case action.lease != nil && action.conditions == 1:
 	case action.conditions > 0 || action.kind == checkKey:
 		return e.invalid("the function of a transaction takes no conditions", "get the key, and decide by its value")
+	case action.kind == putKey && e.read != nil:
+		seen, err := e.known()
+		if err != nil {
+			// The put replaces an increment.
+			seen = e.read
+		}
+		if action.value, err = action.keepUnknown(action.value, storedValues(seen.GetSiblings())); err != nil {
+			return keyError(e.key, ReasonCodecFailed, err)
+		}
 	case action.kind != incrementKey || earlier == nil:
 	case earlier.kind != incrementKey:
 		return e.invalid("an increment cannot follow a put or a delete of its key", "put the sum")

@@ -44,13 +44,15 @@ func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, er
 	if err := b.options.checkTTL(key); err != nil {
 		return result, err
 	}
-	result, _, err = b.update(ctx, key, change)
+	result, _, err = b.update(ctx, updater[T]{bucket: b, key: key, change: change})
 	return result, err
 }
 
-func (b Bucket[T]) update(ctx context.Context, key string, change func(T) (T, error)) (T, writeResponse, error) {
-	u := updater[T]{bucket: b, key: key, change: change}
-	response, err := b.inLane(ctx, OperationGet, key, nil, u.run)
+func (b Bucket[T]) update(ctx context.Context, u updater[T]) (T, writeResponse, error) {
+	response, err := b.inLane(ctx, OperationGet, u.key, nil, u.run)
+	if e, ok := errors.AsType[*Error](err); ok && e.Reason == ReasonValueTooLarge && b.codec.hasRemovals() {
+		e.Message += "; the names that were removed in the last two minutes count too, so after many removals try again later"
+	}
 	if err != nil {
 		var zero T
 		return zero, nil, err
@@ -63,6 +65,8 @@ type updater[T any] struct {
 	bucket Bucket[T]
 	key    string
 	change func(T) (T, error)
+	// onlyDeletes is true for a delete, which also takes a map with a conflict.
+	onlyDeletes bool
 
 	result T
 }
@@ -141,7 +145,7 @@ func (u *updater[T]) mutate(seen Versioned[T], mergeOnly bool) (m mutation, err 
 	}
 	m = mutation{key: u.key, context: seen.Context, expiry: expiryOf(seen.siblings)}
 	u.result, m.value, err = u.apply(seen, change)
-	if errors.Is(err, ErrDelete) {
+	if errors.Is(err, ErrDelete) || u.onlyDeletes && !mergeOnly && isMapConflict(err) {
 		m.deletes = true
 		return m, nil
 	}
@@ -160,9 +164,9 @@ func (u *updater[T]) apply(seen Versioned[T], change func(T) (T, error)) (T, []b
 	}
 	var data []byte
 	if codec := u.bucket.codec; codec.merges() {
-		value, data, err = codec.encodeChange(seen.siblings, value, u.bucket.client.config.Writer)
-	} else {
-		data, err = codec.Encode(value)
+		value, data, err = codec.encodeChange(storedValues(seen.siblings), value, u.bucket.client.config.Writer)
+	} else if data, err = codec.Encode(value); err == nil {
+		data, err = codec.keepUnknown(data, storedValues(seen.siblings))
 	}
 	if err != nil {
 		return zero, nil, keyError(u.key, ReasonCodecFailed, err)

@@ -149,7 +149,10 @@ func (v Versioned[T]) Value() (value T, err error) {
 	case err != nil:
 		return value, err
 	case v.codec.merges():
-		if value, err = v.codec.decodeMerged(v.siblings); err != nil {
+		value, err = v.codec.decodeMerged(storedValues(v.siblings), v.Context)
+		if isMapConflict(err) {
+			return value, keyError(v.Key, ReasonConflict, err)
+		} else if err != nil {
 			return value, keyError(v.Key, ReasonCodecFailed, err)
 		}
 		return value, nil
@@ -164,6 +167,14 @@ func (v Versioned[T]) Value() (value T, err error) {
 	return value, keyError(v.Key, ReasonConflict,
 		fmt.Errorf("the key has %d concurrent values; give the codec a resolver, or take the Siblings of a Read; "+
 			"for a bucket of the type set, use Members", len(values)))
+}
+
+func storedValues(siblings []*kvpb.Sibling) [][]byte {
+	values := make([][]byte, len(siblings))
+	for i, sibling := range siblings {
+		values[i] = sibling.GetValue()
+	}
+	return values
 }
 
 func (v Versioned[T]) decode(sibling *kvpb.Sibling) (T, error) {

@@ -27,7 +27,8 @@ type mutation struct {
 //
 // Of concurrent puts of one key with equal options, the client may send only the last. All get its outcome.
 //
-// Sets, maps and counters refuse Put. Change them with [Bucket.Update].
+// Change sets, maps and counters with [Bucket.Update]. The first two take a Put only with a context, such as
+// that of a [MapConflictError], and fail with [ReasonPreconditionFailed] if the key has changed since.
 func (b Bucket[T]) Put(ctx context.Context, key string, value T) error {
 	_, err := b.put(ctx, key, value)
 	return err
@@ -52,7 +53,7 @@ func (b Bucket[T]) DeleteWithResult(ctx context.Context, key string) (WriteResul
 }
 
 func (b Bucket[T]) put(ctx context.Context, key string, value T) (writeResponse, error) {
-	if b.codec.merges() {
+	if b.codec.merges() && (!b.codec.hasRemovals() || len(b.options.Context) == 0) {
 		return nil, invalidRequest(key, "a put would drop concurrent changes of a set, map or counter; use Update")
 	}
 	if err := b.options.checkTTL(key); err != nil {
@@ -61,6 +62,9 @@ func (b Bucket[T]) put(ctx context.Context, key string, value T) (writeResponse,
 	if b.options.Touch != 0 && b.options.TTL == 0 && !b.options.KeepTTL {
 		return nil, invalidRequest(key, "Touch gives a put no expiry; nothing was written; set TTL too")
 	}
+	if b.codec.merges() {
+		return b.putMerged(ctx, key, value)
+	}
 	data, err := b.codec.Encode(value)
 	if err != nil {
 		return nil, keyError(key, ReasonCodecFailed, err)
@@ -68,9 +72,26 @@ func (b Bucket[T]) put(ctx context.Context, key string, value T) (writeResponse,
 	return b.write(ctx, mutation{key: key, value: data, context: b.options.Context})
 }
 
+// putMerged writes a set or map as a change of the stored siblings, if the caller's context covers these.
+func (b Bucket[T]) putMerged(ctx context.Context, key string, value T) (writeResponse, error) {
+	ctx, cancel := context.WithDeadline(ctx, b.client.deadline(ctx))
+	defer cancel()
+	seen, err := b.read(ctx, key, b.getRequest(key), retryTerms{})
+	if err != nil {
+		return nil, err
+	}
+	_, data, err := b.codec.encodeChange(storedValues(seen.siblings), value, "")
+	if err != nil {
+		return nil, keyError(key, ReasonCodecFailed, err)
+	}
+	// The context of a partial answer never covers all siblings.
+	return b.With(Options{IfCurrent: !seen.Partial}).write(ctx, mutation{key: key, value: data, context: b.options.Context})
+}
+
 func (b Bucket[T]) delete(ctx context.Context, key string) (writeResponse, error) {
 	if b.codec.merges() && b.options.Context == nil {
-		_, response, err := b.update(ctx, key, func(old T) (T, error) { return old, ErrDelete })
+		change := func(old T) (T, error) { return old, ErrDelete }
+		_, response, err := b.update(ctx, updater[T]{bucket: b, key: key, change: change, onlyDeletes: true})
 		return response, err
 	}
 	return b.write(ctx, mutation{key: key, deletes: true, context: b.options.Context})

@@ -16,6 +16,19 @@ BLOCKING = "--blocking" in sys.argv
 HEX = quorate.Codec[str](lambda text: quorate.BYTES.encode(bytes.fromhex(text)), lambda stored: quorate.BYTES.decode(stored).hex())
 CODECS: dict[str, Any] = {"json": quorate.json_codec(), "latest": quorate.json_codec(quorate.latest), "hex": HEX}
 CODECS |= {"text": quorate.TEXT, "integer": quorate.INTEGER, "set": quorate.SET, "map": quorate.MAP, "counter": quorate.COUNTER}
+
+
+def to_order(stored: bytes) -> dict[str, Any]:
+    """Takes the members that it knows, as a dataclass would."""
+    order = quorate.JSON.decode(stored)
+    return {"lines": [{"sku": line["sku"]} for line in order["lines"]], "price": order["price"], "state": order["state"]}
+
+
+ORDER = quorate.Codec(quorate.JSON.encode, to_order)
+CODECS |= {"document": quorate.JSON, "exactDocument": quorate.JSON, "order": ORDER}
+CODECS["droppingOrder"] = dataclasses.replace(ORDER, drop_unknown=True)
+CODECS["firstOrder"] = dataclasses.replace(ORDER, resolve=lambda orders: orders[0])
+CODECS["latestOrder"] = dataclasses.replace(ORDER, resolve=quorate.latest)
 ACTION_OPTIONS = {"ifPresent": "if_present", "ifValue": "if_value"}
 ACTION_NUMBERS = {"ifVersion": "if_version", "atLeast": "at_least", "atMost": "at_most"}
 clients: dict[str, Any] = {}
@@ -35,6 +48,7 @@ def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
         "add": lambda items: (items or set()) | set(step["add"]),
         "remove": lambda items: (items or set()) - set(step["remove"]),
         "assign": lambda entries: {name: value for name, value in ((entries or {}) | step["assign"]).items() if value is not None},
+        "merge": lambda members: members | step["merge"],
         "plus": lambda count: (count or 0) + step["plus"],
         "append": lambda text: (text or "") + step["append"],
         "to": lambda _: step["to"] or quorate.DELETE,
@@ -263,6 +277,8 @@ async def transact_function(client: Any, step: dict[str, Any]) -> dict[str, Any]
 
 def failure_of(error: quorate.QuorateError) -> dict[str, Any]:
     result = {"error": error.reason, "unknown": error.outcome_unknown, "retryable": error.retryable, "details": error.details}
+    if isinstance(error, quorate.MapConflictError):
+        result |= {"maps": error.siblings, "context": error.context.hex()}
     failed = list(map(dataclasses.astuple, error.failed))
     return result | {"message": str(error), "key": error.key, "failed": failed, "requestId": error.request_id}
 

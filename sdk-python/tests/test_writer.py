@@ -16,9 +16,11 @@ class WriterTest(NodeTestCase):
         first, second = await self.connect(writer="web"), await self.connect(writer="web")
         await increment(first)
         await increment(second)
-        with self.assertLogs("quorate", "WARNING") as logs:
-            counts = [await increment(client) for client in (first, second, first, second)]
-        self.assertEqual((counts, len(logs.output), first.counters["writer_shared"]), ([3, 4, 5, 6], 1, 1))
+        with self.assertRaisesRegex(quorate.QuorateError, "is not unique.*has written nothing") as caught:
+            await increment(first)
+        self.assertEqual((caught.exception.reason, caught.exception.outcome_unknown), ("CONFLICT", False))
+        counts = [await increment(client) for client in (first, second, first, second)]
+        self.assertEqual((counts, first.counters["writer_shared"]), ([3, 4, 5, 6], 1))
 
     async def test_concurrent_first_writes_are_noticed(self) -> None:
         await increment(await self.connect(writer="web"))
@@ -29,9 +31,9 @@ class WriterTest(NodeTestCase):
                 outcome.put.siblings.extend(concurrent + self.node.siblings[b"visits"])
 
         self.node.before_answer = show_the_sibling
-        with self.assertLogs("quorate", "WARNING") as logs:
+        with self.assertRaisesRegex(quorate.QuorateError, "may have been lost") as caught:
             await increment(await self.connect(writer="web"))
-        self.assertIn("may have been lost", logs.output[0])
+        self.assertEqual((caught.exception.reason, caught.exception.outcome_unknown), ("CONFLICT", True))
 
     async def test_a_restart_a_delete_and_a_late_write_are_no_sharing(self) -> None:
         await increment(await self.connect(writer="web"))

@@ -1,7 +1,7 @@
 import { int64, MAX_TIMEOUT_MILLIS, millis } from './arguments.js';
 import { type AnyCodec, counter, isMerged } from './codecs.js';
 import { decodeItems, encodeItems, encodePut, oldestFirst, resolveValue } from './coding.js';
-import { DELETE, type Deletion } from './deletion.js';
+import type { Deletion } from './deletion.js';
 import { LEASE, MEMBERS } from './demands.js';
 import { QuorateError } from './errors.js';
 import type { Item } from './item.js';
@@ -14,7 +14,7 @@ import { resumable } from './operations/listing.js';
 import { forEachKey } from './operations/many.js';
 import { Query } from './operations/query.js';
 import { Scan } from './operations/scan.js';
-import { Update } from './operations/update.js';
+import { deleteAny, putMerged, resolvesConflict, Update } from './operations/update.js';
 import { watch } from './operations/watch.js';
 import { write } from './operations/write.js';
 import {
@@ -79,13 +79,13 @@ export class Bucket<T, K extends Key = string> {
    */
   async get(key: K, options: Options = {}): Promise<T | undefined> {
     const scope = this.readScope(key, options);
-    const { siblings } = await this.store.read(scope);
+    const { siblings, context } = await this.store.read(scope);
     const { codec, store } = this;
     if (siblings.length > 1 && !isMerged(codec) && !codec.resolve && store.session.ring.typeOf(this.name) === 'set') {
       const message = `the key holds a set of ${siblings.length} items, and not one value; use members`;
       throw new QuorateError('CONFLICT', message, scope.key);
     }
-    return resolveValue(codec, scope.key, oldestFirst(siblings));
+    return resolveValue(codec, scope.key, oldestFirst(siblings), context);
   }
 
   /**
@@ -102,7 +102,8 @@ export class Bucket<T, K extends Key = string> {
 
   /**
    * Stores a value. Without a context, it replaces every write of the key that was acknowledged before. It replaces the
-   * key's expiry too, unless `keepTtl` is set.
+   * key's expiry too, unless `keepTtl` is set. A map takes a put only with a context, such as that of a
+   * `MapConflictError`, and fails with PRECONDITION_FAILED if the key has changed since.
    *
    * @example
    * await notes.put('todo', 'shop', { ttl: 3_600_000 });
@@ -114,6 +115,7 @@ export class Bucket<T, K extends Key = string> {
   /** Does what {@link put} does, and returns the write's context and report. */
   async putWithResult(key: K, value: T, options: Options = {}): Promise<WriteResult> {
     const scope = this.scope(key, checkedOptions(options));
+    if (resolvesConflict(this.codec, scope.options)) return putMerged(this.store, scope, this.codec, value);
     return write(this.store, scope, encodePut(this.codec, scope.key, value));
   }
 
@@ -129,7 +131,7 @@ export class Bucket<T, K extends Key = string> {
   async deleteWithResult(key: K, options: Options = {}): Promise<WriteResult> {
     const scope = this.scope(key, checkedOptions(options));
     if (!isMerged(this.codec) || scope.options.context) return write(this.store, scope);
-    const { result } = await new Update(this.store, scope, this.codec).run(() => DELETE);
+    const { result } = await new Update(this.store, scope, this.codec).run(deleteAny);
     return result;
   }
 

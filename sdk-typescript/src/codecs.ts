@@ -1,4 +1,5 @@
 import { MergedValue_Kind as Kind } from './generated/quorate/kv/v1/merged_value.js';
+import { parseJson } from './json-numbers.js';
 import { entriesOf, integerOf, isWellFormed, itemsOf, toJson } from './values.js';
 
 /**
@@ -15,6 +16,11 @@ export interface Codec<T> {
   decode(stored: Uint8Array): T;
   /** Makes one value out of siblings. Without it, getting a key that has siblings fails with CONFLICT. */
   resolve?: (oldestFirst: T[]) => T;
+  /**
+   * If the bytes are JSON, an update keeps the members and digits that `decode` and `encode` would lose, and so does a
+   * put in `transact` of a key that the function has read. With this flag, they store just what `encode` returns.
+   */
+  dropUnknown?: boolean;
 }
 
 /** The codec of a set, map or counter. Such a value is stored as named entries, which merge one by one. */
@@ -58,20 +64,34 @@ export const text: Codec<string> = {
 };
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
-const decodeJson = (stored: Uint8Array): unknown => JSON.parse(utf8.decode(stored));
+
+const jsonFormat = (bigint: boolean): Codec<unknown> => ({
+  encode: (value) => Buffer.from(toJson(value, bigint)),
+  decode: (stored) => parseJson(utf8.decode(stored), bigint),
+});
+
+/** @internal */
+export const plainJson = jsonFormat(false);
+/** @internal */
+export const bigintJson = jsonFormat(true);
+
+export interface JsonOptions {
+  /** Reads each integer beyond 2^53 as a bigint, and writes bigints as numbers. Smaller integers stay numbers. */
+  bigint?: boolean;
+  /** See {@link Codec.dropUnknown}. */
+  dropUnknown?: boolean;
+}
 
 /**
- * Stores values as JSON. A value that JSON would lose, such as NaN, a Map or a Set, fails with CODEC_FAILED.
+ * Stores values as JSON. A value that JSON would lose, such as NaN, a Map or a Set, fails with CODEC_FAILED. So does a
+ * stored integer that a number would round, unless you set `bigint`.
  *
  * @example
  * const profiles = client.bucket('profiles', json<Profile>(latest));
+ * const orders = client.bucket('orders', json<Order>(undefined, { bigint: true }));
  */
-export function json<T>(resolve?: (oldestFirst: T[]) => T): Codec<T> {
-  return {
-    encode: (value) => Buffer.from(toJson(value)),
-    decode: decodeJson as Codec<T>['decode'],
-    resolve,
-  };
+export function json<T>(resolve?: (oldestFirst: T[]) => T, { bigint, dropUnknown }: JsonOptions = {}): Codec<T> {
+  return { ...((bigint ? bigintJson : plainJson) as Codec<T>), resolve, dropUnknown };
 }
 
 /**
@@ -123,17 +143,21 @@ export const map: Merged<Record<string, string>> = {
   entries: entriesOf,
 };
 
+function safeNumber(total: bigint): number {
+  if (!Number.isSafeInteger(Number(total))) throw new RangeError(`a number cannot hold the counter ${total}`);
+  return Number(total);
+}
+
 /**
- * Stores an integer, whose concurrent changes add up.
+ * Stores an integer up to 2^53, whose concurrent changes add up.
  *
  * @deprecated Use `increment` in a bucket of the type counter.
  */
 export const counter: Merged<number> = {
   kind: Kind.COUNTER,
-  view: (sums) => Number([...sums.values()].reduce((total, digits) => total + BigInt(digits), 0n)),
+  view: (sums) => safeNumber([...sums.values()].reduce((total, digits) => total + BigInt(digits), 0n)),
   entries(value, sums, writer) {
-    // The change is measured from the number that the program saw, which is rounded above 2^53.
-    const change = integerOf(value) - BigInt(this.view(sums));
+    const change = BigInt(safeNumber(integerOf(value))) - BigInt(this.view(sums));
     return sums.set(writer, String(BigInt(sums.get(writer) ?? 0) + change));
   },
 };

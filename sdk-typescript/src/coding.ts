@@ -1,11 +1,22 @@
 // Applies a codec to the values of a key. Whatever the codec throws becomes CODEC_FAILED.
-import { type AnyCodec, type Codec, integer, isMerged, json, text } from './codecs.js';
+import {
+  type AnyCodec,
+  bigintJson,
+  type Codec,
+  integer,
+  isMerged,
+  latest,
+  type Merged,
+  plainJson,
+  text,
+} from './codecs.js';
 import { Deletion } from './deletion.js';
-import { invalidRequest, QuorateError } from './errors.js';
+import { invalidRequest, MapConflictError, QuorateError } from './errors.js';
 import type { Sibling as WireSibling } from './generated/quorate/kv/v1/types.js';
 import { encodeEntries, liveEntries, mergeSiblings } from './merged.js';
 import { EMPTY } from './protocol.js';
-import { kindOf } from './values.js';
+import { isSameJson, mayBeJson, restoreUnknown } from './unknown.js';
+import { isThenable, kindOf } from './values.js';
 
 type Sibling = Omit<WireSibling, 'version'>;
 
@@ -28,9 +39,14 @@ export function decodeValue<T>(codec: AnyCodec<T>, key: string, stored: Uint8Arr
 }
 
 /** Returns the one value that the siblings stand for, or undefined if there is none. */
-export function resolveValue<T>(codec: AnyCodec<T>, key: string, stored: readonly Uint8Array[]): T | undefined {
+export function resolveValue<T>(
+  codec: AnyCodec<T>,
+  key: string,
+  stored: readonly Uint8Array[],
+  context: Uint8Array = EMPTY,
+): T | undefined {
   if (stored.length === 0) return undefined;
-  if (isMerged(codec)) return reading(codec, key, 1, () => codec.view(liveEntries(mergeSiblings(codec.kind, stored))));
+  if (isMerged(codec)) return mergeValue(codec, key, stored, context);
   if (stored.length === 1) return reading(codec, key, 1, () => codec.decode(stored[0]!));
   if (!codec.resolve) {
     const advice =
@@ -44,6 +60,15 @@ export function resolveValue<T>(codec: AnyCodec<T>, key: string, stored: readonl
     if (value !== undefined || mayBeUndefined) return value;
     throw new TypeError('the resolver has returned undefined, so the key would look absent; return the value to keep');
   });
+}
+
+function mergeValue<T>(codec: Merged<T>, key: string, stored: readonly Uint8Array[], context: Uint8Array): T {
+  const state = reading(codec, key, 1, () => mergeSiblings(codec.kind, stored));
+  if (state.inDoubt.size === 0) return reading(codec, key, 1, () => codec.view(liveEntries(state)));
+  const problem = `one of ${stored.length} siblings has forgotten its oldest removals, and may have removed ${state.inDoubt.size} names of the others`;
+  const advice = "choose from this error's siblings, and put the result with its context";
+  const maps = stored.map((sibling) => Object.fromEntries(liveEntries(mergeSiblings(codec.kind, [sibling]))));
+  throw new MapConflictError(`${problem}; ${advice}`, maps, context, key);
 }
 
 /** Returns a copy of the codec's bytes, since the program may change them while the write waits. */
@@ -80,26 +105,78 @@ export function decodeItems<T>(codec: AnyCodec<T>, key: string, siblings: readon
   return distinct.map((item) => decodeValue(codec, key, item));
 }
 
-/** Encodes the result of an update. A set, map or counter records how it differs from the stored values. */
+/** Encodes the result of an update. It builds on the stored values, which are given oldest first. */
 export function encodeReplacement<T>(
   codec: AnyCodec<T>,
   key: string,
   value: T,
   { stored, writer }: { stored: readonly Uint8Array[]; writer: string },
 ): Uint8Array {
-  if (!isMerged(codec)) return encodeValue(codec, key, value);
+  if (!isMerged(codec)) return keepUnknown(codec, key, encodeValue(codec, key, value), stored);
   return guarded(key, () => {
-    const entries = mergeSiblings(codec.kind, stored);
-    return encodeEntries(codec.kind, entries, codec.entries(value, liveEntries(entries), writer));
+    const state = mergeSiblings(codec.kind, stored);
+    return encodeEntries(codec.kind, state, codec.entries(value, liveEntries(state), writer), Date.now() * 1000);
   });
 }
 
+/** Adds to an encoded value what the codec loses of the JSON that it replaces. */
+export function keepUnknown<T>(
+  codec: Codec<T>,
+  key: string,
+  encoded: Uint8Array,
+  replaced: readonly Uint8Array[],
+): Uint8Array {
+  if (codec.dropUnknown || !mayBeJson(encoded)) return encoded;
+  try {
+    const siblings = (codec.resolve === latest ? replaced.slice(-1) : replaced.toReversed())
+      .map((stored) => ({ stored, known: knownOf(codec, stored) }))
+      .filter(({ stored, known }) => Buffer.compare(stored, known) !== 0);
+    const restored = siblings.length > 0 ? restoreUnknown(encoded, siblings) : encoded;
+    if (restored === encoded || isPlainJson(codec)) return restored;
+    const reread = Buffer.from(codec.encode(codec.decode(restored)));
+    if (isSameJson(reread, encoded) || isSameJson(reread, codec.encode(codec.decode(encoded)))) return restored;
+    throw new TypeError('the members that the codec does not write would change the value that it reads');
+  } catch (cause) {
+    const advice = 'nothing was written; use a codec that knows the whole value, or one with dropUnknown';
+    throw new QuorateError(
+      'CODEC_FAILED',
+      `cannot keep what the codec does not know: ${String(cause)}; ${advice}`,
+      key,
+      cause,
+    );
+  }
+}
+
+/** Such a codec loses only digits, and reads the same numbers with and without them. */
+function isPlainJson<T>(codec: Codec<T>): boolean {
+  return codec.decode === plainJson.decode && codec.encode === plainJson.encode;
+}
+
+/** Returns what decoding and encoding make of a stored value, or that value itself if there is nothing to keep. */
+function knownOf<T>(codec: Codec<T>, stored: Uint8Array): Uint8Array {
+  if (!mayBeJson(stored)) return stored;
+  let value: T;
+  try {
+    value = codec.decode(stored);
+  } catch {
+    return stored; // The new value cannot stem from this one, so a transaction replaces it on purpose.
+  }
+  if (isThenable(value)) {
+    Promise.resolve(value).catch(() => {
+      // The get of the transaction has reported that.
+    });
+    return stored;
+  }
+  // What was just parsed needs no check for values that JSON would lose, which takes most of the time of an encoding.
+  return isPlainJson(codec) ? Buffer.from(JSON.stringify(value)) : Buffer.from(codec.encode(value));
+}
+
 /** The key stays out of the message, since it may be a secret such as a session id. */
-function reading<T>(codec: AnyCodec<T>, key: string, siblings: number, work: () => T | undefined): T | undefined {
+function reading<T, R>(codec: AnyCodec<T>, key: string, siblings: number, work: () => R): R {
   try {
     return work();
   } catch (cause) {
-    const known = Object.entries({ text, json: json(), integer });
+    const known = [...Object.entries({ text, json: plainJson, integer }), ['json', bigintJson] as const];
     const name = known.find(([, each]) => !isMerged(codec) && each.decode === codec.decode)?.[0] ?? 'of the bucket';
     const what = siblings === 1 ? 'cannot read the stored value' : `or its resolver has failed on ${siblings} siblings`;
     const message = `the codec ${name} ${what}: ${String(cause)}; the key is in this error's property "key"`;

@@ -80,6 +80,24 @@ export class LeaseLostError extends QuorateError {
 brand(LeaseLostError, 'LeaseLostError');
 
 /**
+ * The siblings of a map cannot be merged, because one may have removed names of another and forgotten that. The reason
+ * is CONFLICT.
+ */
+export class MapConflictError extends QuorateError {
+  /** The map of each sibling, oldest first. The items of a `set` are names with empty values. */
+  declare readonly siblings: Record<string, string>[];
+  /** A put of the right map with this context resolves the conflict. */
+  declare readonly context: Uint8Array;
+
+  constructor(message: string, siblings: Record<string, string>[], context: Uint8Array, key?: string) {
+    super('CONFLICT', message, key);
+    // These are not enumerable, so that logging the error shows no stored values.
+    Object.defineProperties(this, { siblings: { value: siblings }, context: { value: context } });
+  }
+}
+brand(MapConflictError, 'MapConflictError');
+
+/**
  * The failure of a call for many keys. `errors` has one error for each key that failed, and `values` has what `getMany`
  * found for the others.
  */

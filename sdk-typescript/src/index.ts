@@ -1,10 +1,29 @@
 export type { ActionOptions, Bounds, Condition, PutExpiry, Ttl } from './action-options.js';
 export { Bucket, type Cursor } from './bucket.js';
 export { Client } from './client.js';
-export { bytes, type Codec, counter, integer, json, latest, map, type Merged, set, text } from './codecs.js';
+export {
+  bytes,
+  type Codec,
+  counter,
+  integer,
+  json,
+  type JsonOptions,
+  latest,
+  map,
+  type Merged,
+  set,
+  text,
+} from './codecs.js';
 export type { Counters } from './counters.js';
 export { DELETE } from './deletion.js';
-export { type FailedAction, LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError } from './errors.js';
+export {
+  type FailedAction,
+  LeaseHeldError,
+  LeaseLostError,
+  ManyKeysError,
+  MapConflictError,
+  QuorateError,
+} from './errors.js';
 export type { Key, SortKey } from './key.js';
 export type { Lease, LeaseOptions } from './lease.js';
 export type { CallEvent, CallListener } from './listener.js';

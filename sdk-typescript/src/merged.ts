@@ -5,6 +5,7 @@ import { isWellFormed } from './values.js';
 
 const MAX_REMOVAL_BYTES = 4096;
 const BYTES_PER_REMOVAL = 16;
+const MIN_REMOVAL_LIFE_MICROS = 120_000_000;
 
 /** The latest change of one name. A removal has no value. */
 interface Entry {
@@ -14,18 +15,34 @@ interface Entry {
 
 type Entries = ReadonlyMap<string, Entry>;
 
-export function mergeSiblings(kind: MergedValue_Kind, siblings: readonly Uint8Array[]): Entries {
-  const merged = new Map<string, Entry>();
-  for (const sibling of siblings) {
-    const decoded = MergedValue.decode(sibling);
-    if (decoded.kind !== kind) throw new TypeError('the value is of another type');
-    for (const { name = '', stamp, value } of decoded.entries) {
+/** The merge of some siblings. */
+interface State {
+  readonly entries: Entries;
+  readonly forgottenMicros: number;
+  /** These names have a value, but a sibling may have removed them and forgotten that. */
+  readonly inDoubt: ReadonlySet<string>;
+}
+
+export function mergeSiblings(kind: MergedValue_Kind, siblings: readonly Uint8Array[]): State {
+  const decoded = siblings.map((sibling) => MergedValue.decode(sibling));
+  const entries = new Map<string, Entry>();
+  for (const sibling of decoded) {
+    if (sibling.kind !== kind) throw new TypeError('the value is of another type');
+    for (const { name = '', stamp, value } of sibling.entries) {
       const entry = { stampMicros: Number(stamp), value };
-      const rival = merged.get(name);
-      if (!rival || beats(entry, rival)) merged.set(name, entry);
+      const rival = entries.get(name);
+      if (!rival || beats(entry, rival)) entries.set(name, entry);
     }
   }
-  return merged;
+  const forgottenMicros = Math.max(0, ...decoded.map(({ forgottenStamp }) => Number(forgottenStamp)));
+  const inDoubt = forgottenMicros > 0 && decoded.length > 1 ? decoded.flatMap((each) => doubtsOf(each, entries)) : [];
+  return { entries, forgottenMicros, inDoubt: new Set(inDoubt) };
+}
+
+function doubtsOf(sibling: MergedValue, merged: Entries): string[] {
+  const own = new Set(sibling.entries.map(({ name = '' }) => name));
+  const mayBeRemoved = ({ stampMicros, value }: Entry) => value !== undefined && stampMicros < sibling.forgottenStamp;
+  return [...merged].filter(([name, entry]) => !own.has(name) && mayBeRemoved(entry)).map(([name]) => name);
 }
 
 /** The later change wins. At equal stamps, a value beats a removal, and the higher value beats the lower. */
@@ -35,36 +52,49 @@ function beats(entry: Entry, rival: Entry): boolean {
 }
 
 /** Returns the names that are not removed, in order, with their values. */
-export function liveEntries(entries: Entries): Map<string, string> {
+export function liveEntries({ entries }: State): Map<string, string> {
   return new Map(byName(entries).flatMap(([name, { value }]) => (value === undefined ? [] : [[name, value]])));
 }
 
-/** Encodes the wanted entries, with a new stamp for each name that has changed. */
-export function encodeEntries(kind: MergedValue_Kind, before: Entries, wanted: ReadonlyMap<string, string>): Buffer {
+/** Encodes the wanted entries, with a new stamp for each name that has changed or is in doubt. */
+export function encodeEntries(
+  kind: MergedValue_Kind,
+  before: State,
+  wanted: ReadonlyMap<string, string>,
+  nowMicros: number,
+): Buffer {
   if (![...wanted].flat().every(isWellFormed)) {
     throw new TypeError('the items of a set or map must be strings of whole characters');
   }
-  const nowMicros = Date.now() * 1000;
-  const after = new Map(before);
-  for (const name of new Set([...before.keys(), ...wanted.keys()])) {
-    const old = before.get(name);
+  const after = new Map(before.entries);
+  for (const name of new Set([...after.keys(), ...wanted.keys()])) {
+    const old = after.get(name);
     const value = wanted.get(name);
-    if (old?.value !== value) after.set(name, { stampMicros: Math.max(nowMicros, (old?.stampMicros ?? 0) + 1), value });
+    if (old?.value === value && !before.inDoubt.has(name)) continue;
+    after.set(name, {
+      stampMicros: Math.max(nowMicros, (old?.stampMicros ?? 0) + 1, before.forgottenMicros + 1),
+      value,
+    });
   }
-  dropOldRemovals(after, before);
+  const forgottenStamp = BigInt(Math.max(before.forgottenMicros, forgetOldRemovals(after, nowMicros)));
   const entries = byName(after).map(([name, { stampMicros, value }]) => ({ name, stamp: BigInt(stampMicros), value }));
-  return serialize(MergedValue, { kind, entries });
+  return serialize(MergedValue, { kind, entries, forgottenStamp });
 }
 
-/** Keeps the newest removals that fit, and in any case those of this write. */
-function dropOldRemovals(entries: Map<string, Entry>, before: Entries): void {
+/** Keeps the newest removals that fit, and in any case the recent ones. Returns the highest stamp of the others, or 0. */
+function forgetOldRemovals(entries: Map<string, Entry>, nowMicros: number): number {
   const removals = byName(entries).filter(([, { value }]) => value === undefined);
   removals.sort(([, a], [, b]) => b.stampMicros - a.stampMicros);
   let bytes = 0;
-  for (const [name] of removals) {
+  let forgottenMicros = 0;
+  for (const [name, { stampMicros }] of removals) {
     bytes += BYTES_PER_REMOVAL + Buffer.byteLength(name);
-    if (bytes > MAX_REMOVAL_BYTES && before.get(name)?.value === undefined) entries.delete(name);
+    if (bytes > MAX_REMOVAL_BYTES && stampMicros <= nowMicros - MIN_REMOVAL_LIFE_MICROS) {
+      entries.delete(name);
+      forgottenMicros = Math.max(forgottenMicros, stampMicros);
+    }
   }
+  return forgottenMicros;
 }
 
 function byName(entries: Entries): [string, Entry][] {

@@ -7,6 +7,7 @@ import type { Item } from './item.js';
 import type { Key, SortKey } from './key.js';
 import { deleteRange, type NewScope } from './operations/delete-range.js';
 import { pageLimit, Query } from './operations/query.js';
+import { putMerged, resolvesConflict } from './operations/update.js';
 import { write } from './operations/write.js';
 import {
   checkedOptions,
@@ -88,6 +89,10 @@ export class Partition<T, S extends SortKey = SortKey> {
   /** Stores a value, and returns the write's context and report. */
   async put(sortKey: S, value: T, options: Options = {}): Promise<WriteResult> {
     const { store, codec, newScope } = this.host;
+    if (resolvesConflict(codec, options)) {
+      const copy = structuredClone(value);
+      return putMerged(store, newScope(...(await this.located(sortKey, options))), codec, copy);
+    }
     // The program may change its value while the client looks for the separator.
     const stored = encodePut(codec, this.name, value);
     return write(store, newScope(...(await this.located(sortKey, options))), stored);

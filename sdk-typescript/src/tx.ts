@@ -15,7 +15,7 @@ export interface Tx {
   get<T>(bucket: Keys<T>, key: Key | SortKey): Promise<T | undefined>;
   /**
    * Stores a value, in place of the function's earlier change of the key. A key that the function has read keeps its
-   * expiry, unless you give `ttl` or `keepTtl`.
+   * expiry, unless you give `ttl` or `keepTtl`. Its JSON also keeps what the codec does not know, as in an update.
    */
   put<T>(bucket: Keys<T>, key: Key | SortKey, value: NoInfer<T>, options?: PutExpiry): void;
   /** Removes a value, in place of the function's earlier change of the key. */

@@ -1,5 +1,6 @@
 // Converts a program's values for the codecs, and refuses those whose content JavaScript would drop without an error.
 import { types } from 'node:util';
+import { rawNumber } from './json-numbers.js';
 
 /** Returns a name such as "Object", "Map" or "String". Unlike `instanceof`, it works for values of other realms. */
 export const kindOf = (value: unknown) => Object.prototype.toString.call(value).slice('[object '.length, -1);
@@ -21,8 +22,8 @@ function isRecord(value: unknown): value is object {
   );
 }
 
-export function toJson(value: unknown): string {
-  const text = JSON.stringify(value, refuseLoss) as string | undefined;
+export function toJson(value: unknown, bigint: boolean): string {
+  const text = JSON.stringify(value, bigint ? writeBigint : refuseLoss) as string | undefined;
   if (text === undefined) throw new TypeError(`JSON cannot hold a value of type ${typeof value}`);
   return text;
 }
@@ -33,6 +34,12 @@ function refuseLoss(this: Record<string, unknown>, name: string, value: unknown)
   const what = typeof value === 'number' ? String(value) : `the ${kindOf(this[name])} value`;
   const advice = 'use plain objects, arrays, strings, finite numbers, booleans and null';
   throw new TypeError(`JSON would lose ${what}${name && ` at "${name}"`}; ${advice}`);
+}
+
+/** Looks into the container, because programs often give BigInt a toJSON that makes a string. */
+function writeBigint(this: Record<string, unknown>, name: string, value: unknown): unknown {
+  const integer = [this[name], value].find((each) => typeof each === 'bigint');
+  return integer === undefined ? refuseLoss.call(this, name, value) : rawNumber(String(integer));
 }
 
 function survivesJson(value: unknown, container: Record<string, unknown>, name: string): boolean {

@@ -128,7 +128,7 @@ export class Versioned<T> {
   /** The only value, or what the codec makes of several. It is undefined if the key is absent. */
   get value(): T | undefined {
     this.requireValues();
-    return resolveValue(this.codec, this.key, this.stored);
+    return resolveValue(this.codec, this.key, this.stored, this.context);
   }
 
   /** When the last of the values expires. It is undefined if the key is absent, or has a value that never expires. */

@@ -1,17 +1,96 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { MergedValue_Kind } from '../src/generated/quorate/kv/v1/merged_value.js';
-import { text } from '../src/index.js';
+import { inspect } from 'node:util';
+import { encodeReplacement, resolveValue } from '../src/coding.js';
+import { type Codec, counter, json, map, MapConflictError, text } from '../src/index.js';
 import { encodeEntries, mergeSiblings } from '../src/merged.js';
+import { restoreUnknown } from '../src/unknown.js';
+import { rowsOf } from './vectors.js';
+
+const show = (data: Uint8Array) => Buffer.from(data).toString();
+const fromHex = (hex: string) =>
+  Buffer.from(
+    hex.replace(/\((\w+)\*(\d+)\)/g, (_, part: string, count: string) => part.repeat(Number(count))),
+    'hex',
+  );
+const replace = <T>(codec: Codec<T>, stored: string, value: T) =>
+  show(encodeReplacement(codec, 'key', value, { stored: [Buffer.from(stored)], writer: '' }));
 
 void test('text keeps its byte order mark', () => {
   assert.equal(text.decode(Buffer.from('efbbbf76', 'hex')), '\ufeffv');
 });
 
-void test('only the newest 4096 bytes of removals are kept', () => {
-  const { SET } = MergedValue_Kind;
-  const names = ['a', 'b', 'c'].map((letter) => letter.repeat(2020));
-  const removals = new Map(names.map((name, age) => [name, { stampMicros: 9 - age, value: undefined }]));
-  const written = mergeSiblings(SET, [encodeEntries(SET, removals, new Map())]);
-  assert.deepEqual([...written.keys()], names.slice(0, 2));
+void test('maps follow the shared vectors', () => {
+  const words = (list = '') => list.split(' ').filter(Boolean);
+  for (const [rule, siblings, now, wanted, inDoubt, written] of rowsOf('map-vectors.csv')) {
+    const state = mergeSiblings(map.kind, words(siblings).map(fromHex));
+    assert.deepEqual([...state.inDoubt].sort(), words(inDoubt), rule);
+    const entries = new Map(words(wanted).map((name) => [name, 'v']));
+    assert.deepEqual(encodeEntries(map.kind, state, entries, Number(now)), fromHex(written!), rule);
+  }
+});
+
+void test('the conflict of a map has its siblings, and does not print them', () => {
+  const siblings = ['08021807', '0802120d0a017810011a06736563726574'].map(fromHex);
+  assert.throws(
+    () => resolveValue(map, 'key', siblings, Buffer.from('seen')),
+    (error) => {
+      assert.ok(error instanceof MapConflictError);
+      assert.deepEqual([error.siblings, show(error.context)], [[{}, { x: 'secret' }], 'seen']);
+      return !inspect(error).includes('secret');
+    },
+  );
+});
+
+void test('JSON follows the shared vectors', () => {
+  const lines = readFileSync('../integration-tests/sdk-conformance/json-vectors.txt', 'utf8').trim().split('\n');
+  assert.ok(lines.length > 20);
+  for (const [rule, encoded, written, ...pairs] of lines.slice(1).map((line) => line.split(' | '))) {
+    const texts = pairs.map((each) => Buffer.from(each));
+    const siblings = texts.flatMap((stored, at) => (at % 2 === 0 ? [{ stored, known: texts[at + 1]! }] : []));
+    const restore = () => show(restoreUnknown(Buffer.from(encoded!), siblings));
+    if (written === 'fails') assert.throws(restore, /changed array/, rule);
+    else assert.equal(restore(), written, rule);
+  }
+});
+
+void test('JSON refuses an integer that a number would round', () => {
+  for (const stored of [
+    '9007199254740993',
+    '[-1541815603606036481]',
+    '{"a": 1152921504606846976}',
+    '[1e400]',
+    '9'.repeat(400),
+  ]) {
+    assert.throws(() => json().decode(Buffer.from(stored)), /a number cannot hold/, stored);
+  }
+  const own = [2 ** 53, 2 ** 60, -1e20, 1e21, 1e308, 0.1 + 0.2, 'id 9007199254740993', '1e400,'];
+  assert.deepEqual(json().decode(json().encode(own)), own);
+});
+
+void test('JSON with bigints keeps each integer', () => {
+  const codec = json(undefined, { bigint: true });
+  const stored = '[9007199254740991,9007199254740992,-1541815603606036481,1.5,1e+21]';
+  const value = [2 ** 53 - 1, 2n ** 53n, -1541815603606036481n, 1.5, 1e21];
+  assert.deepEqual([codec.decode(Buffer.from(stored)), show(codec.encode(value))], [value, stored]);
+  assert.throws(() => codec.encode([NaN]), /would lose/);
+});
+
+void test('an unknown member must not undo a change', () => {
+  const codec: Codec<{ city?: string }> = {
+    ...json(),
+    decode(stored) {
+      const { town, city = town } = json<{ town?: string; city?: string }>().decode(stored);
+      return { city };
+    },
+  };
+  assert.equal(replace(codec, '\ufeff {"town":"Oslo"}', { city: 'Rome' }), '{"town":"Oslo","city":"Rome"}');
+  assert.throws(() => replace(codec, '{"town":"Oslo"}', {}), /would change the value.*dropUnknown.*CODEC_FAILED/);
+  assert.equal(replace(codec, '{"town":', {}), '{}');
+});
+
+void test('a counter beyond 2^53 is not rounded', () => {
+  assert.throws(() => counter.view(new Map([['a', '9007199254740993']])), /cannot hold/);
+  assert.throws(() => counter.entries(2 ** 53, new Map(), 'a'), /cannot hold/);
 });

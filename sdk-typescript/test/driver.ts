@@ -16,6 +16,7 @@ import {
   latest,
   type Lease,
   map,
+  MapConflictError,
   type Merged,
   type Operand,
   type Options,
@@ -71,6 +72,7 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   add?: string[];
   remove?: string[];
   assign?: Record<string, string | null>;
+  merge?: object;
   plus?: number;
   append?: string;
   to?: unknown;
@@ -103,7 +105,29 @@ const hex: Codec<string> = {
   encode: (digits) => bytes.encode(Buffer.from(digits, 'hex')),
   decode: (stored) => toHex(bytes.decode(stored)),
 };
-const codecs: Record<string, unknown> = { json: json(), latest: json(latest), text, integer, hex, set, map, counter };
+
+interface Order {
+  lines: { sku: string }[];
+  price: number;
+  state: string;
+}
+
+/** Takes the members that it knows, as the library of a schema would. */
+const order: Codec<Order> = {
+  ...json<Order>(),
+  decode(stored) {
+    const { lines, price, state } = json<Order>().decode(stored);
+    return { lines: lines.map(({ sku }) => ({ sku })), price, state };
+  },
+};
+const codecs: Record<string, unknown> = {
+  ...{ json: json(), latest: json(latest), text, integer, hex, set, map, counter, order },
+  document: json(),
+  exactDocument: json(undefined, { bigint: true }),
+  droppingOrder: { ...order, dropUnknown: true },
+  firstOrder: { ...order, resolve: ([first]: Order[]) => first },
+  latestOrder: { ...order, resolve: latest },
+};
 const watches = new Map<string, AsyncGenerator<WatchPage<unknown>, never>>();
 const loops: typeof watches = new Map();
 const clients = new Map<string, { client: Client; heard: CallEvent[]; leases: Map<string, Lease> }>();
@@ -137,7 +161,8 @@ function optionsOf(step: Step): Options {
   return { timeout, consistency, r, w, mode, touch, ttl, keepTtl, ensureTtl, ifAbsent, ifCurrent, context };
 }
 
-function change({ add, remove, assign, plus, append, to }: Step, old: unknown): unknown {
+function change({ add, remove, assign, merge, plus, append, to }: Step, old: unknown): unknown {
+  if (merge) return { ...(old as object), ...merge };
   if (add ?? remove) return [...((old ?? []) as string[]), ...(add ?? [])].filter((item) => !remove?.includes(item));
   if (assign) {
     return Object.fromEntries(Object.entries({ ...(old as object), ...assign }).filter(([, value]) => value !== null));
@@ -452,9 +477,11 @@ function describe(error: unknown): object {
   if (!(error instanceof QuorateError)) throw error;
   const { reason, outcomeUnknown, retryable, details, message, key = null, requestId } = error;
   const failed = error.failed.map(({ index, bucket, key, condition }) => [index, bucket, key, condition]);
-  return { error: reason, unknown: outcomeUnknown, retryable, details, message, failed, key, requestId };
+  const conflict = error instanceof MapConflictError && { maps: error.siblings, context: toHex(error.context) };
+  return { error: reason, unknown: outcomeUnknown, retryable, details, message, failed, key, requestId, ...conflict };
 }
 
 for await (const line of createInterface(process.stdin)) {
-  console.log(JSON.stringify((await perform(JSON.parse(line) as Step).catch(describe)) ?? {}));
+  const result = (await perform(JSON.parse(line) as Step).catch(describe)) ?? {};
+  console.log(JSON.stringify(result, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value)));
 }

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -72,6 +73,12 @@ func perform(s step) (result, error) {
 		return onBucket(s, quorate.JSON[string](nil), s.changeText)
 	case "latest":
 		return onBucket(s, quorate.JSON(quorate.Latest[string]), s.changeText)
+	case "document":
+		return onBucket(s, quorate.JSON[map[string]any](nil), mergeInto[map[string]any](s))
+	case "exactDocument":
+		return onBucket(s, quorate.ExactJSON[map[string]any](nil), mergeInto[map[string]any](s))
+	case "order", "droppingOrder", "firstOrder", "latestOrder":
+		return onBucket(s, orderCodec(s.Codec), mergeInto[order](s))
 	case "text":
 		return onBucket(s, quorate.Text(nil), s.changeText)
 	case "integer":
@@ -128,6 +135,9 @@ func describe(err error) result {
 	described := result{
 		"error": e.Reason, "unknown": e.OutcomeUnknown, "retryable": e.Retryable, "details": e.Details, "message": e.Message,
 		"failed": failed, "key": nil, "requestId": e.RequestID,
+	}
+	if conflict, ok := errors.AsType[*quorate.MapConflictError](err); ok {
+		described["maps"], described["context"] = conflict.Siblings, hex.EncodeToString(conflict.Context)
 	}
 	if e.Key != "" {
 		described["key"] = e.Key

@@ -32,7 +32,7 @@ type step struct {
 	Assign           map[string]*string
 	Plus             int64
 	Append, RotateTo string
-	To               json.RawMessage
+	To, Merge        json.RawMessage
 	Times            int
 
 	WithResult, EnsureTTL bool
@@ -89,6 +89,27 @@ var (
 var hexCodec = quorate.Codec[string]{
 	Encode: func(digits string) ([]byte, error) { return quorate.Bytes().Encode(must(hex.DecodeString(digits))) },
 	Decode: func(data []byte) (string, error) { return hex.EncodeToString(must(quorate.Bytes().Decode(data))), nil },
+}
+
+type order struct {
+	Lines []struct {
+		SKU string `json:"sku"`
+	} `json:"lines"`
+	Price float64 `json:"price"`
+	State string  `json:"state"`
+}
+
+func orderCodec(name string) quorate.Codec[order] {
+	codec := quorate.JSON[order](nil)
+	switch name {
+	case "droppingOrder":
+		codec.DropUnknown = true
+	case "firstOrder":
+		codec.Resolve = func(orders []order) order { return orders[0] }
+	case "latestOrder":
+		codec.Resolve = quorate.Latest
+	}
+	return codec
 }
 
 func bucketOf[T any](s step, clientName string, codec quorate.Codec[T]) quorate.Bucket[T] {
@@ -153,6 +174,14 @@ func (s step) changeMap(entries map[string]string) (map[string]string, error) {
 
 func (s step) changeCounter(count int64) (int64, error) {
 	return count + s.Plus, nil
+}
+
+// mergeInto returns the change that replaces the members which the step names.
+func mergeInto[T any](s step) func(T) (T, error) {
+	return func(old T) (T, error) {
+		err := json.Unmarshal(s.Merge, &old)
+		return old, err
+	}
 }
 
 func decode[T any](text json.RawMessage) T {

@@ -74,11 +74,12 @@ func (MergedValue_Kind) EnumDescriptor() ([]byte, []int) {
 }
 
 type MergedValue struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Kind          MergedValue_Kind       `protobuf:"varint,1,opt,name=kind,proto3,enum=quorate.sdkgo.v1.MergedValue_Kind" json:"kind,omitempty"`
-	Entries       []*MergedValue_Entry   `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Kind           MergedValue_Kind       `protobuf:"varint,1,opt,name=kind,proto3,enum=quorate.sdkgo.v1.MergedValue_Kind" json:"kind,omitempty"`
+	Entries        []*MergedValue_Entry   `protobuf:"bytes,2,rep,name=entries,proto3" json:"entries,omitempty"`
+	ForgottenStamp uint64                 `protobuf:"varint,3,opt,name=forgotten_stamp,json=forgottenStamp,proto3" json:"forgotten_stamp,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *MergedValue) Reset() {
@@ -123,6 +124,13 @@ func (x *MergedValue) GetEntries() []*MergedValue_Entry {
 		return x.Entries
 	}
 	return nil
+}
+
+func (x *MergedValue) GetForgottenStamp() uint64 {
+	if x != nil {
+		return x.ForgottenStamp
+	}
+	return 0
 }
 
 type MergedValue_Entry struct {
@@ -189,10 +197,11 @@ var File_quorate_sdkgo_v1_merged_value_proto protoreflect.FileDescriptor
 
 const file_quorate_sdkgo_v1_merged_value_proto_rawDesc = "" +
 	"\n" +
-	"#quorate/sdkgo/v1/merged_value.proto\x12\x10quorate.sdkgo.v1\"\xb6\x02\n" +
+	"#quorate/sdkgo/v1/merged_value.proto\x12\x10quorate.sdkgo.v1\"\xdf\x02\n" +
 	"\vMergedValue\x126\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\".quorate.sdkgo.v1.MergedValue.KindR\x04kind\x12=\n" +
-	"\aentries\x18\x02 \x03(\v2#.quorate.sdkgo.v1.MergedValue.EntryR\aentries\x1ad\n" +
+	"\aentries\x18\x02 \x03(\v2#.quorate.sdkgo.v1.MergedValue.EntryR\aentries\x12'\n" +
+	"\x0fforgotten_stamp\x18\x03 \x01(\x04R\x0eforgottenStamp\x1ad\n" +
 	"\x05Entry\x12\x17\n" +
 	"\x04name\x18\x01 \x01(\tH\x00R\x04name\x88\x01\x01\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x04R\x05stamp\x12\x19\n" +

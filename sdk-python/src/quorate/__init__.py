@@ -12,7 +12,7 @@ from ._actions import Bounds, Condition
 from ._aio import AsyncBucket, AsyncClient, AsyncPartition
 from ._blocking import Bucket, Client, Partition
 from ._codecs import BYTES, COUNTER, INTEGER, JSON, MAP, SET, TEXT, Codec, json_codec, latest, text_codec
-from ._errors import FailedAction, LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError
+from ._errors import FailedAction, LeaseHeldError, LeaseLostError, ManyKeysError, MapConflictError, QuorateError
 from ._index import AsyncIndex, AsyncIndexQuery, Index, IndexPage, IndexQuery
 from ._index_request import IndexOptions, IndexRange, Operand
 from ._lease import AsyncLease, Lease
@@ -69,6 +69,7 @@ __all__ = [
     "LeaseHeldError",
     "LeaseLostError",
     "ManyKeysError",
+    "MapConflictError",
     "Operand",
     "Options",
     "Partition",

@@ -52,7 +52,7 @@ from ._state import ClientState
 from ._transact import AsyncTx, transact
 from ._transaction import AsyncTransaction, transact_get
 from ._types import LEASE, MEMBERS, read_for, resolve_empty_context, separator_of
-from ._update import DELETE, Change, Update
+from ._update import Change, Update, delete_any, prepare_put
 from ._watch import AsyncWatch, Feed, Progress, hash_range
 from ._watch_position import WatchPosition, parse_cursor
 
@@ -123,8 +123,8 @@ class AsyncBucket[T]:
     async def get(self, key: Key, **options: Unpack[Options]) -> T | None:
         """Returns the value of a key, or None if it is absent."""
         target = self._read_target(key, options)
-        siblings = (await self._sessions.current().run(get_call(target))).siblings
-        return self._value(target, siblings) if siblings else None
+        seen = await self._sessions.current().run(get_call(target))
+        return self._value(target, seen) if seen.siblings else None
 
     async def read(self, key: Key, **options: Unpack[Options]) -> Versioned[T]:
         """Returns all that a key holds, and the context with which a write replaces that."""
@@ -145,7 +145,7 @@ class AsyncBucket[T]:
         async with session.lane("delete", target):
             await resolve_empty_context(session, target)
             if isinstance(self._codec, Merged) and "context" not in target.options:
-                _, response = await Update(session, target, self._codec).run(lambda _: DELETE)
+                _, response = await Update(session, target, self._codec).run(delete_any)
             else:
                 response = await writes.delete(session, target)
         return WriteResult(response.context, to_report(response.report))
@@ -207,8 +207,9 @@ class AsyncBucket[T]:
         async def get(key: K) -> None:
             # The result of self.get would not tell an absent key from a stored JSON null.
             target = self._read_target(key, options)
-            if siblings := (await self._sessions.current().run(get_call(target))).siblings:
-                found[key] = self._value(target, siblings)
+            seen = await self._sessions.current().run(get_call(target))
+            if seen.siblings:
+                found[key] = self._value(target, seen)
 
         return await for_each_key(keys, get, found)
 
@@ -331,10 +332,11 @@ class AsyncBucket[T]:
 
     async def _put(self, key: Key, value: T, options: Options) -> writes.WriteResponse:
         target = self._write_target(key, options)
-        if isinstance(self._codec, Merged):
-            raise target.error("REQUEST_INVALID", "a put would drop concurrent changes of a set, map or counter; use update")
-        stored = encode(self._codec, target.key, value)
         session = self._sessions.current()
+        if isinstance(self._codec, Merged):
+            stored = await prepare_put(session, target, self._codec, value)
+        else:
+            stored = encode(self._codec, target.key, value)
         if combining.may_combine(target, stored):
             return await combining.put(session, target, stored)
         async with session.lane("put", target):
@@ -369,8 +371,8 @@ class AsyncBucket[T]:
     def _item(self, key: Key) -> Item[T]:
         return Item(self._name, self._codec, key_bytes(key))
 
-    def _value(self, target: Target, siblings: Sequence[pb.Sibling]) -> T:
-        return decode(self._codec, target.key, oldest_first(siblings), is_set=self._are_items(siblings))
+    def _value(self, target: Target, seen: pb.GetResponse) -> T:
+        return decode(self._codec, target.key, oldest_first(seen.siblings), seen.context, is_set=self._are_items(seen.siblings))
 
     def _are_items(self, siblings: Sequence[pb.Sibling]) -> bool:
         return len(siblings) > 1 and self._sessions.current().state.ring.types.get(self._name) is BucketType.SET

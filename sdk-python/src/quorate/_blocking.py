@@ -130,6 +130,7 @@ class Bucket[T]:
         """Stores a value. Without a context, it replaces every write of the key that was acknowledged before.
 
         The key's expiry is replaced too, unless `keep_ttl` is set. docs/develop/sdks.md has the exact terms, and those of `if_absent`.
+        A `MAP` takes a put only with a context, such as that of a MapConflictError, and only if the key has not changed since.
         """
         return background.run(self._bucket.put(key, value, **options))
 

@@ -1,8 +1,10 @@
 """Codecs turn a program's values into stored bytes and back, and make one value of concurrent ones."""
 
 import json
+import math
 import operator
 import re
+import time
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -10,7 +12,8 @@ from typing import Any
 
 from . import _merged as merged
 from . import _messages as pb
-from ._errors import QuorateError
+from . import _unknown as unknown
+from ._errors import MapConflictError, QuorateError
 from ._keys import key_text
 
 
@@ -19,11 +22,15 @@ class Codec[T]:
     """The format of a bucket's values, for example `Codec(str.encode, bytes.decode, resolve=max)`.
 
     `resolve` gets concurrent values, oldest first, and returns the value to use. Without it, reading them fails with CONFLICT.
+
+    If the bytes are JSON, an update keeps the members and digits that `decode` and `encode` would lose, and so does a put in `transact`
+    of a key that the function has read. With `drop_unknown`, they store just what `encode` returns.
     """
 
     encode: Callable[[T], bytes]
     decode: Callable[[bytes], T]
     resolve: Callable[[list[T]], T] | None = None
+    drop_unknown: bool = False
 
 
 @dataclass(frozen=True)
@@ -37,8 +44,8 @@ class Merged[T]:
     view: Callable[[dict[str, str]], T]
     entries: Callable[[T, dict[str, str], str], dict[str, str]]
 
-    def decode(self, *siblings: bytes) -> T:
-        return self.view(merged.live(merged.join(self.kind, siblings)))
+    def decode(self, stored: bytes) -> T:
+        return self.view(merged.live(merged.join(self.kind, [stored])))
 
 
 def latest[T](oldest_first: list[T]) -> T:
@@ -54,9 +61,9 @@ def text_codec(resolve: Callable[[list[str]], str] | None = None) -> Codec[str]:
     return Codec(_encode_text, bytes.decode, resolve)
 
 
-def json_codec(resolve: Callable[[list[Any]], Any] | None = None) -> Codec[Any]:
+def json_codec(resolve: Callable[[list[Any]], Any] | None = None, *, drop_unknown: bool = False) -> Codec[Any]:
     """Returns a codec that stores values as JSON: `client.bucket("profiles", json_codec(latest))`."""
-    return Codec(_to_json, json.loads, resolve)
+    return Codec(_to_json, _from_json, resolve, drop_unknown)
 
 
 def _encode_text(text: object) -> bytes:
@@ -79,6 +86,19 @@ def _to_json(value: object) -> bytes:
     text = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
     _NAME_CHECK.raw_decode(text)
     return text.encode()
+
+
+def _finite_float(digits: str) -> float:
+    if math.isinf(number := float(digits)):
+        raise ValueError(f"a float cannot hold {digits}; read the value as TEXT")
+    return number
+
+
+_DECODER = json.JSONDecoder(parse_float=_finite_float)
+
+
+def _from_json(stored: bytes) -> Any:
+    return _DECODER.decode(stored.decode(json.detect_encoding(stored), "surrogatepass"))
 
 
 def _to_bytes(buffer: bytes) -> bytes:
@@ -137,31 +157,83 @@ COUNTER: Merged[int] = Merged(pb.MergedValue.KIND_COUNTER, _counter_total, _coun
 
 
 def encode[T](codec: Codec[T] | Merged[T], key: bytes, value: T, replaced: Sequence[bytes] = (), writer: str = "") -> bytes:
-    """Returns the stored form of `value`. That of a set, map or counter builds on the siblings that it replaces."""
+    """Returns the stored form of `value`, which builds on the siblings that it replaces. They are given oldest first."""
     try:
-        if isinstance(codec, Codec):
-            return _to_bytes(codec.encode(value))
-        entries = merged.join(codec.kind, replaced)
-        return merged.encode(codec.kind, entries, codec.entries(value, merged.live(entries), writer))
+        if isinstance(codec, Merged):
+            state = merged.join(codec.kind, replaced)
+            return merged.encode(codec.kind, state, codec.entries(value, merged.live(state), writer), time.time_ns() // 1000)
+        encoded = _to_bytes(codec.encode(value))
     except Exception as cause:
         raise QuorateError("CODEC_FAILED", f"the codec has failed: {cause!r}", key_text(key)) from cause
+    return keep_unknown(codec, key, encoded, replaced) if replaced else encoded
 
 
-def decode[T](codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], *, is_set: bool = False) -> T:
+def keep_unknown[T](codec: Codec[T], key: bytes, encoded: bytes, replaced: Sequence[bytes]) -> bytes:
+    """Adds to an encoded value what the codec loses of the JSON that it replaces."""
+    if codec.drop_unknown or not unknown.may_be_json(encoded):
+        return encoded
+    try:
+        newest_first = replaced[-1:] if codec.resolve is latest else replaced[::-1]
+        siblings = [(stored, known) for stored in newest_first if (known := _known(codec, stored)) != stored]
+        restored = unknown.restore(encoded, siblings) if siblings else encoded
+        if restored is not encoded and not _is_plain_json(codec):
+            reread = codec.encode(codec.decode(restored))
+            if not unknown.same(reread, encoded) and not unknown.same(reread, codec.encode(codec.decode(encoded))):
+                raise ValueError("the members that the codec does not write would change the value that it reads")
+    except Exception as cause:
+        advice = "nothing was written; use a codec that knows the whole value, or one with drop_unknown"
+        raise QuorateError("CODEC_FAILED", f"cannot keep what the codec does not know: {cause!r}; {advice}", key_text(key)) from cause
+    return restored
+
+
+def _is_plain_json[T](codec: Codec[T]) -> bool:
+    """Such a codec loses only digits, and reads the same numbers with and without them."""
+    return codec.decode is _from_json and codec.encode is _to_json
+
+
+def _known[T](codec: Codec[T], stored: bytes) -> bytes:
+    """Returns what decoding and encoding make of a stored value, or that value itself if there is nothing to keep."""
+    if not unknown.may_be_json(stored):
+        return stored
+    try:
+        if _is_plain_json(codec):
+            # This codec reads NaN, which an update must be able to replace.
+            decimals: list[str] = []
+            json.loads(stored, parse_float=decimals.append)
+            return stored if all(repr(float(each)) == each for each in decimals) else json.dumps(_from_json(stored)).encode()
+        value = codec.decode(stored)
+    except Exception:  # The new value cannot stem from this one, so a transaction replaces it on purpose.
+        return stored
+    return _to_bytes(codec.encode(value))
+
+
+def decode[T](codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], context: bytes = b"", *, is_set: bool = False) -> T:
     """Returns the value of a key that has one or more siblings, which are given oldest first."""
     try:
         if len(siblings) == 1:
             return codec.decode(siblings[0])
         if isinstance(codec, Merged):
-            return codec.decode(*siblings)
-        if codec.resolve:
+            state = merged.join(codec.kind, siblings)
+            if not state.in_doubt:
+                return codec.view(merged.live(state))
+        elif codec.resolve:
             return _resolve(codec.resolve, [codec.decode(sibling) for sibling in siblings])
     except Exception as cause:
         raise _unreadable(codec, key, len(siblings), cause) from cause
+    if isinstance(codec, Merged):
+        raise _map_conflict(codec.kind, key, siblings, context, len(state.in_doubt))
     if is_set:
         raise QuorateError("CONFLICT", f"the key holds a set of {len(siblings)} items, and not one value; use members", key_text(key))
     advice = "give the codec a resolver, or take the siblings of a read; for a bucket of the type set, use members"
     raise QuorateError("CONFLICT", f"the key has {len(siblings)} siblings; {advice}", key_text(key))
+
+
+def _map_conflict(kind: merged.Kind, key: bytes, siblings: Sequence[bytes], context: bytes, in_doubt: int) -> MapConflictError:
+    problem = f"one of {len(siblings)} siblings has forgotten its oldest removals, and may have removed {in_doubt} names of the others"
+    advice = "choose from this error's siblings, and put the result with its context"
+    conflict = MapConflictError("CONFLICT", f"{problem}; {advice}", key_text(key))
+    conflict.siblings, conflict.context = [merged.live(merged.join(kind, [sibling])) for sibling in siblings], context
+    return conflict
 
 
 def _resolve[T](resolver: Callable[[list[T]], T], siblings: list[T]) -> T:

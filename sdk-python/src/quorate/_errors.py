@@ -73,6 +73,18 @@ class LeaseLostError(QuorateError):
     """A lease has ended, and may have another holder. The reason is PRECONDITION_FAILED."""
 
 
+class MapConflictError(QuorateError):
+    """The siblings of a map cannot be merged, because one may have removed names of another and forgotten that. The reason is CONFLICT.
+
+    Attributes:
+        siblings: The map of each sibling, oldest first. The items of a `SET` are names with empty values.
+        context: A put of the right map with this context resolves the conflict.
+    """
+
+    siblings: list[dict[str, str]]
+    context: bytes
+
+
 class ManyKeysError(ExceptionGroup[Exception]):
     """The failures of some keys in a call for many. The other keys have succeeded.
 

@@ -1,6 +1,5 @@
 """The stored form of sets, maps and counters, by the rules in merged_value.proto."""
 
-import time
 from collections.abc import Iterable
 from typing import NamedTuple
 
@@ -8,6 +7,7 @@ from . import _messages as pb
 
 MAX_REMOVAL_BYTES = 4096
 REMOVAL_OVERHEAD_BYTES = 16
+MIN_REMOVAL_LIFE_MICROS = 120_000_000
 
 type Kind = pb.MergedValue.Kind
 
@@ -20,54 +20,64 @@ class Entry(NamedTuple):
     value: str
 
 
+class State(NamedTuple):
+    """The merge of some siblings."""
+
+    entries: dict[str, Entry]
+    forgotten_stamp: int
+    in_doubt: set[str]  #: These names have a value, but a sibling may have removed them and forgotten that.
+
+
 _NEVER_WRITTEN = Entry(stamp=0, present=False, value="")
 
 
-def join(kind: Kind, siblings: Iterable[bytes]) -> dict[str, Entry]:
+def join(kind: Kind, siblings: Iterable[bytes]) -> State:
     """Merges stored values name by name."""
+    messages = [pb.MergedValue.FromString(sibling) for sibling in siblings]
     entries: dict[str, Entry] = {}
-    for sibling in siblings:
-        message = pb.MergedValue.FromString(sibling)
+    for message in messages:
         if message.kind != kind:
             raise ValueError("the value is of another type")
         for stored in message.entries:
             entry = Entry(stored.stamp, stored.HasField("value"), stored.value)
             entries[stored.name] = max(entries.get(stored.name, _NEVER_WRITTEN), entry)
-    return entries
+    in_doubt: set[str] = set()
+    for message in messages:
+        if len(messages) > 1 and message.forgotten_stamp:
+            lacking = entries.keys() - {stored.name for stored in message.entries}
+            in_doubt |= {name for name in lacking if entries[name].present and entries[name].stamp < message.forgotten_stamp}
+    return State(entries, max((message.forgotten_stamp for message in messages), default=0), in_doubt)
 
 
-def live(entries: dict[str, Entry]) -> dict[str, str]:
+def live(state: State) -> dict[str, str]:
     """Returns the values of the names that have not been removed."""
-    return {name: entry.value for name, entry in sorted(entries.items()) if entry.present}
+    return {name: entry.value for name, entry in sorted(state.entries.items()) if entry.present}
 
 
-def encode(kind: Kind, entries: dict[str, Entry], wanted: dict[str, str]) -> bytes:
-    """Returns the stored form of `wanted`, with a new stamp for each name in which it differs from `entries`."""
+def encode(kind: Kind, state: State, wanted: dict[str, str], now_micros: int) -> bytes:
+    """Returns the stored form of `wanted`, with a new stamp for each name that differs from `state` or is in doubt."""
     for text in (*wanted.keys(), *wanted.values()):
         if not isinstance(text, str):
             raise TypeError(f"sets and maps hold strings, not {type(text).__name__}")
 
-    now_micros = time.time_ns() // 1000
-    changed = {name for name, _ in live(entries).items() ^ wanted.items()}
-    updated = dict(entries)
-    for name in changed:
-        stamp = max(now_micros, entries.get(name, _NEVER_WRITTEN).stamp + 1)
+    updated = dict(state.entries)
+    for name in {name for name, _ in live(state).items() ^ wanted.items()} | state.in_doubt:
+        stamp = max(now_micros, updated.get(name, _NEVER_WRITTEN).stamp + 1, state.forgotten_stamp + 1)
         updated[name] = Entry(stamp, name in wanted, wanted.get(name, ""))
-    for name in _removals_beyond_limit(updated) - changed:
-        del updated[name]
+    forgotten = [updated.pop(name).stamp for name in _removals_to_forget(updated, now_micros)]
 
-    message = pb.MergedValue(kind=kind)
+    message = pb.MergedValue(kind=kind, forgotten_stamp=max([state.forgotten_stamp, *forgotten]))
     for name, entry in sorted(updated.items()):
         message.entries.add(name=name, stamp=entry.stamp, value=entry.value if entry.present else None)
     return message.SerializeToString()
 
 
-def _removals_beyond_limit(entries: dict[str, Entry]) -> set[str]:
+def _removals_to_forget(entries: dict[str, Entry], now_micros: int) -> list[str]:
     newest_first = sorted((-entry.stamp, name) for name, entry in entries.items() if not entry.present)
-    beyond = set()
+    beyond = []
     used_bytes = 0
     for _, name in newest_first:
         used_bytes += REMOVAL_OVERHEAD_BYTES + len(name.encode())
-        if used_bytes > MAX_REMOVAL_BYTES:
-            beyond.add(name)
+        if used_bytes > MAX_REMOVAL_BYTES and entries[name].stamp <= now_micros - MIN_REMOVAL_LIFE_MICROS:
+            beyond.append(name)
     return beyond

@@ -750,7 +750,7 @@ class HoldChangesResponse(_message.Message):
     def __init__(self, epoch: _Optional[int] = ...) -> None: ...
 
 class MergedValue(_message.Message):
-    __slots__ = ("kind", "entries")
+    __slots__ = ("kind", "entries", "forgotten_stamp")
     class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
         __slots__ = ()
         KIND_UNSPECIFIED: _ClassVar[MergedValue.Kind]
@@ -772,9 +772,11 @@ class MergedValue(_message.Message):
         def __init__(self, name: _Optional[str] = ..., stamp: _Optional[int] = ..., value: _Optional[str] = ...) -> None: ...
     KIND_FIELD_NUMBER: _ClassVar[int]
     ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    FORGOTTEN_STAMP_FIELD_NUMBER: _ClassVar[int]
     kind: MergedValue.Kind
     entries: _containers.RepeatedCompositeFieldContainer[MergedValue.Entry]
-    def __init__(self, kind: _Optional[_Union[MergedValue.Kind, str]] = ..., entries: _Optional[_Iterable[_Union[MergedValue.Entry, _Mapping]]] = ...) -> None: ...
+    forgotten_stamp: int
+    def __init__(self, kind: _Optional[_Union[MergedValue.Kind, str]] = ..., entries: _Optional[_Iterable[_Union[MergedValue.Entry, _Mapping]]] = ..., forgotten_stamp: _Optional[int] = ...) -> None: ...
 
 class Topology(_message.Message):
     __slots__ = ("cluster_id", "epoch", "log2_slots", "hash_seed", "nodes", "owners", "row_width", "buckets", "level")

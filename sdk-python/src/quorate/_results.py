@@ -147,7 +147,7 @@ class Versioned[T]:
     def value(self) -> T | None:
         """The only value, or what the codec makes of several. It is None if the key is absent."""
         self._require_values()
-        return decode(self._codec, self.key_bytes, self._stored, is_set=self._is_set) if self._stored else None
+        return decode(self._codec, self.key_bytes, self._stored, self.context, is_set=self._is_set) if self._stored else None
 
     @property
     def siblings(self) -> list[T]:

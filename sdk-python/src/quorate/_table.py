@@ -8,7 +8,7 @@ from typing import Any, Self
 from . import _messages as pb
 from ._actions import Action, Actions, Item, Keys, item_of, new_fields
 from ._call import Target
-from ._codecs import decode
+from ._codecs import Codec, decode, keep_unknown
 from ._errors import QuorateError
 from ._expiry import keep_expiry
 from ._failed import describe
@@ -36,7 +36,18 @@ class _Entry:
             if not earlier.fields.HasField("increment"):
                 raise self._invalid("increments {} after a put or a delete", "put the new number")
             later = replace(later, fields=self._sum(earlier.fields, later.fields))
+        elif self.read is not None and later.fields.HasField("put") and isinstance(later.item.codec, Codec):
+            fields = new_fields()
+            fields.CopyFrom(later.fields)
+            fields.put = keep_unknown(later.item.codec, self.item.key, fields.put, self.stored())
+            later = replace(later, fields=fields)
         self.action = later
+
+    def stored(self) -> list[bytes]:
+        """Returns what the key holds for the function, after a read or a change."""
+        if self.action:
+            return [self.action.fields.put] if self.action.fields.HasField("put") else []
+        return [sibling.value for sibling in self.read.siblings] if self.read else []
 
     def check_readable(self) -> None:
         if self.action and self.action.checks_lease:
@@ -130,10 +141,7 @@ class Table(Actions):
             self._keyless = self._keyless or _failure_of_get(error)
             raise
         entry.check_readable()
-        if entry.action:
-            stored = [entry.action.fields.put] if entry.action.fields.HasField("put") else []
-        else:
-            stored = [sibling.value for sibling in (await self._first_read(entry)).siblings]
+        stored = entry.stored() if entry.action else [sibling.value for sibling in (await self._first_read(entry)).siblings]
         # Each get decodes anew, so a function that changes a value in place does not change what later gets return.
         return decode(item.codec, entry.item.key, stored) if stored else None
 

@@ -30,7 +30,10 @@ class _Changes:
         self._table = table
 
     def put[T](self, bucket: Keys[T], key: Key | SortKey, value: T, *, ttl: float | None = None, keep_ttl: bool | None = None) -> None:
-        """Stores a value at the commit. A key that the function has read keeps its expiry, unless you give `ttl` or `keep_ttl`."""
+        """Stores a value at the commit. A key that the function has read keeps its expiry, unless you give `ttl` or `keep_ttl`.
+
+        Its JSON also keeps what the codec does not know, as in an update.
+        """
         self._table.put(bucket, key, value, ttl=ttl, keep_ttl=keep_ttl)
 
     def delete(self, bucket: Keys[Any], key: Key | SortKey) -> None:

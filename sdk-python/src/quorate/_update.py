@@ -1,6 +1,7 @@
 """Reads a value, changes it with the program's function, and writes it back."""
 
 import asyncio
+import copy
 import dataclasses
 import enum
 import random
@@ -11,7 +12,7 @@ from typing import NamedTuple, cast
 from . import _messages as pb
 from ._call import IDEMPOTENT, PERSISTENT, Retries, Target
 from ._codecs import COUNTER, Codec, Merged, decode, encode
-from ._errors import QuorateError, refused
+from ._errors import MapConflictError, QuorateError, refused
 from ._options import Options, refuse_awaitable
 from ._requests import delete_request, get_call, put_request
 from ._results import oldest_first
@@ -24,6 +25,7 @@ MAX_ROUNDS = 5
 FIRST_PAUSE_SECONDS = 0.002  # The pause after a lost compare-and-set is random, and this limit doubles with each loss.
 MAX_PAUSE_SECONDS = 0.1
 _OUTRUN = "other writers changed the key during each try of this update; nothing was written; try again, or allow more time"
+_REMOVALS_COUNT = "the names that were removed in the last two minutes count too, so after many removals try again later"
 _CURED_BY_READING_AGAIN = ("TOO_MANY_SIBLINGS", "CONTEXT_INVALID", "PRECONDITION_FAILED")
 
 
@@ -93,7 +95,13 @@ class Update[T]:
     async def _replace(self, seen: pb.GetResponse, change: Change[T]) -> Updated[T]:
         target = self._target
         siblings = oldest_first(seen.siblings)
-        value = _apply(change, decode(self._codec, target.key, siblings) if siblings else None)
+        try:
+            current = decode(self._codec, target.key, siblings, seen.context) if siblings else None
+        except MapConflictError:
+            if change is not delete_any:
+                raise
+            current = None
+        value = _apply(change, current)
         if isinstance(value, Deletion):
             if not siblings:
                 return Updated(None, seen)
@@ -111,7 +119,12 @@ class Update[T]:
         return Updated(value, await self._write(request, PERSISTENT))
 
     async def _write(self, request: WriteRequest, retries: Retries) -> WriteResponse:
-        return await write(self._session, write_call(self._target, request, retries))
+        try:
+            return await write(self._session, write_call(self._target, request, retries))
+        except QuorateError as error:
+            if error.reason == "VALUE_TOO_LARGE" and isinstance(self._codec, Merged) and self._codec is not COUNTER:
+                error.args = (error.reason, f"{error.args[1]}; {_REMOVALS_COUNT}")
+            raise
 
     async def _write_watching_the_writer(self, request: pb.PutRequest, read: list[bytes]) -> WriteResponse:
         """Asks for the siblings of the write, which show whether another client has used the writer's name at the same time."""
@@ -120,8 +133,24 @@ class Update[T]:
         request.options.return_siblings = True
         # The context of this answer covers siblings that were not merged, so no later write may carry it.
         response = await self._session.run(write_call(self._target, request, PERSISTENT))
-        writer.check(self._target.bucket_key, oldest_first(response.siblings))
+        writer.check(self._target.bucket_key, oldest_first(response.siblings), written=True)
         return response
+
+
+async def prepare_put[T](session: Session, target: Target, codec: Merged[T], value: T) -> bytes:
+    """Encodes a set or map as a change of the stored siblings. The put then requires that its context covers these."""
+    if codec is COUNTER or not target.options.get("context"):
+        raise target.error("REQUEST_INVALID", "a put would drop concurrent changes of a set, map or counter; use update")
+    value = copy.copy(value)  # The program may change it during the read.
+    seen = await session.run(get_call(target))
+    if not seen.partial:  # The context of a partial answer never covers all siblings.
+        target.options = target.options | {"if_current": True}
+    return encode(codec, target.key, value, oldest_first(seen.siblings))
+
+
+def delete_any(_: object) -> Deletion:
+    """The change of a delete, which also takes a map with a conflict."""
+    return DELETE
 
 
 def _apply[T](change: Change[T], current: T | None) -> T | Deletion:

@@ -1,7 +1,7 @@
 """The name under which a process changes counters.
 
 A counter stores one sum for each writer, and the later of two sums with the same name wins. So two processes that share a name lose each
-other's concurrent changes. A process that finds its name in use logs a warning, and goes on under a name of its own.
+other's concurrent changes. A process that finds its name in use fails that update, and goes on under a name of its own.
 """
 
 import logging
@@ -15,7 +15,8 @@ from google.protobuf.message import DecodeError
 
 from . import _merged as merged
 from ._codecs import COUNTER
-from ._keys import BucketKey
+from ._errors import QuorateError
+from ._keys import BucketKey, key_text
 from ._recent import RecentKeys
 
 MAX_OWN_STAMPS = 16
@@ -40,16 +41,19 @@ class Writer:
         self._counters = counters
         self._histories = RecentKeys[_History](counters, "writer_stamps_forgotten")
 
-    def check(self, key: BucketKey, siblings: Iterable[bytes]) -> None:
-        """Gives up the name if it came through a fork, or if a counter's siblings show that another client uses it."""
+    def check(self, key: BucketKey, siblings: Iterable[bytes], *, written: bool = False) -> None:
+        """Gives up the name if it came through a fork. If a counter's siblings show that another client uses it, this also raises."""
         if not self.watched:
             return
         if self._inherited:
-            self._rename("this process has inherited it through a fork. No change was lost")
+            _log.warning("%s", self._rename("this process has inherited it through a fork. No change was lost"))
             return
         history = self._histories.get(key)
         if history and any(stamp > history.highest_read and stamp not in history.written for stamp in self._stamps(siblings)):
-            self._rename(f"another client uses it in the bucket {key[0]!r}. Concurrent changes may have been lost")
+            problem = self._rename(f"another client uses it in the bucket {key[0]!r}. Concurrent changes may have been lost")
+            error = QuorateError("CONFLICT", problem if written else f"{problem}; this update has written nothing", key_text(key[1]))
+            error.outcome_unknown = written
+            raise error
 
     def record(self, key: BucketKey, read: Iterable[bytes], written: bytes) -> None:
         """Remembers a write before it is sent."""
@@ -64,18 +68,15 @@ class Writer:
         stamps = []
         for sibling in siblings:
             with suppress(DecodeError, ValueError):  # The codec reports a sibling that is no counter.
-                if entry := merged.join(COUNTER.kind, [sibling]).get(self.name):
+                if entry := merged.join(COUNTER.kind, [sibling]).entries.get(self.name):
                     stamps.append(entry.stamp)
         return stamps
 
-    def _rename(self, why: str) -> None:
+    def _rename(self, why: str) -> str:
+        """Returns the message for the program."""
         shared = self.name
         self.name = f"{shared}.{secrets.token_urlsafe(6)}"
         self.watched = False
         self._counters["writer_shared"] += 1
-        _log.warning(
-            "the counter writer %r is not unique: %s. The client goes on as %r; make a client with its own writer in each process",
-            shared,
-            why,
-            self.name,
-        )
+        advice = "make a client with its own writer in each process"
+        return f"the counter writer {shared!r} is not unique: {why}. The client goes on as {self.name!r}; {advice}"

@@ -1,13 +1,14 @@
 import type { Bounds, Keys, PutExpiry, Ttl } from '../action-options.js';
 import { type Action, deleteAction, type Fields, incrementAction, itemOf, leaseAction, putAction } from '../actions.js';
-import { oldestFirst, resolveValue } from '../coding.js';
+import type { Codec } from '../codecs.js';
+import { keepUnknown, oldestFirst, resolveValue } from '../coding.js';
 import { TRANSACTION } from '../demands.js';
 import { invalidRequest, QuorateError } from '../errors.js';
 import { latestExpiry } from '../expiry.js';
 import type { Sibling } from '../generated/quorate/kv/v1/types.js';
 import type { Key, SortKey } from '../key.js';
 import type { Lease } from '../lease.js';
-import { VALUE_CONDITIONS_LEVEL } from '../protocol.js';
+import { EMPTY, VALUE_CONDITIONS_LEVEL } from '../protocol.js';
 import { keyId, optionsWithin, type Scope, type TimeLimit } from '../scope.js';
 import type { Store } from '../store.js';
 import type { Tx } from '../tx.js';
@@ -41,7 +42,9 @@ export class Table implements Tx {
   }
 
   put<T>(bucket: Keys<T>, key: Key | SortKey, value: NoInfer<T>, options: PutExpiry = {}): void {
-    this.add(putAction(itemOf(bucket, key), value, options, []));
+    const item = itemOf(bucket, key);
+    // putAction refuses the codec of a set, map or counter.
+    this.add(putAction(item, value, options, []), item.codec as Codec<unknown>);
   }
 
   delete<T>(bucket: Keys<T>, key: Key | SortKey, options: object = {}): void {
@@ -79,10 +82,10 @@ export class Table implements Tx {
     return actions.length > 1 || entries.some((entry) => entry.changeOrLease(withChanges)) ? actions : [];
   }
 
-  private add(action: Action): void {
-    this.turn = this.inTurn(action.place, (entry) => entry.add(action)).catch(
-      (error: Error) => (this.mistake ??= error),
-    );
+  private add(action: Action, codec?: Codec<unknown>): void {
+    this.turn = this.inTurn(action.place, (entry) =>
+      entry.add(codec ? entry.keepingUnknown(action, codec) : action),
+    ).catch((error: Error) => (this.mistake ??= error));
   }
 
   private inTurn<R>(place: Action['place'], use: (entry: Entry) => R): Promise<R> {
@@ -123,6 +126,14 @@ class Entry {
     if (lease) throw this.sharedWithLease();
     if (fields.increment === undefined) return fields.put ? [fields.put] : [];
     throw this.invalid('a get cannot follow an increment of its key', 'get the key first');
+  }
+
+  /** The put of a key that was read builds on what the key holds for the function. */
+  keepingUnknown(action: Action, codec: Codec<unknown>): Action {
+    if (!this.read) return action;
+    const replaced = this.change ? [this.change.fields.put ?? EMPTY] : oldestFirst(this.read);
+    const put = keepUnknown(codec, this.scope.key, action.fields.put!, replaced);
+    return { ...action, fields: { ...action.fields, put } };
   }
 
   add(later: Action): void {

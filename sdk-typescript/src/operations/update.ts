@@ -1,15 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type AnyCodec, isMerged } from '../codecs.js';
+import { type AnyCodec, isMerged, type Merged } from '../codecs.js';
 import { decodeValue, encodeReplacement, oldestFirst, resolveValue } from '../coding.js';
-import { Deletion } from '../deletion.js';
+import { DELETE, Deletion } from '../deletion.js';
 import { UPDATE } from '../demands.js';
-import { invalidRequest, QuorateError, refused } from '../errors.js';
+import { invalidRequest, MapConflictError, QuorateError, refused } from '../errors.js';
 import { refuseTouch } from '../expiry.js';
 import type { GetResponse } from '../generated/quorate/kv/v1/kv_service.js';
+import { MergedValue_Kind } from '../generated/quorate/kv/v1/merged_value.js';
+import type { Options } from '../options.js';
 import type { WriteResult } from '../results.js';
 import type { Scope } from '../scope.js';
 import { resultOf, type Store } from '../store.js';
 import { isThenable } from '../values.js';
+import { write } from './write.js';
 
 const MAX_ROUNDS = 5;
 /** The pause after a lost compare-and-set is random. Its upper limit starts here and doubles. */
@@ -17,6 +20,8 @@ const FIRST_PAUSE_MILLIS = 2;
 const MAX_PAUSE_MILLIS = 100;
 const OUTRUN =
   'other writers changed the key during each try of this update; nothing was written; try again, or allow more time';
+const REMOVALS_COUNT =
+  'the names that were removed in the last two minutes count too, so after many removals try again later';
 const CURED_BY_READING_AGAIN = ['TOO_MANY_SIBLINGS', 'CONTEXT_INVALID', 'PRECONDITION_FAILED'];
 
 type Change<T> = (value: T | undefined) => T | Deletion;
@@ -25,6 +30,27 @@ interface Updated<T> {
   readonly value: T | undefined;
   /** The result of the write, or that of the read if there was nothing to delete. */
   readonly result: WriteResult;
+}
+
+/** The change of a delete, which also takes a map with a conflict. */
+export const deleteAny = (): Deletion => DELETE;
+
+const hasRemovals = <T>(codec: AnyCodec<T>): codec is Merged<T> =>
+  isMerged(codec) && codec.kind !== Number(MergedValue_Kind.COUNTER);
+
+/** Returns whether a put is one of a set or map with the context of a read, which {@link putMerged} makes. */
+export function resolvesConflict<T>(codec: AnyCodec<T>, options: Options): codec is Merged<T> {
+  return hasRemovals(codec) && Boolean(options.context?.length);
+}
+
+/** Writes a set or map as a change of the stored siblings, if the caller's context covers these. */
+export async function putMerged<T>(store: Store, scope: Scope, codec: Merged<T>, value: T): Promise<WriteResult> {
+  refuseTouch(scope);
+  const copy = structuredClone(value); // The program may change it during the read.
+  const { siblings, partial } = await store.read(scope);
+  const encoded = encodeReplacement(codec, scope.key, copy, { stored: oldestFirst(siblings), writer: '' });
+  // The context of a partial answer never covers all siblings.
+  return write(store, partial ? scope : { ...scope, options: { ...scope.options, ifCurrent: true } }, encoded);
 }
 
 /** Reads a key, changes its value, and writes it with the context of the read. */
@@ -90,7 +116,7 @@ export class Update<T> {
     const { store, scope, codec } = this;
     const { context, siblings } = seen;
     const stored = oldestFirst(siblings);
-    const value = this.apply(change, stored);
+    const value = this.apply(change, stored, context);
 
     if (value instanceof Deletion) {
       const rules = { persistent: true, idempotent: true };
@@ -100,13 +126,23 @@ export class Update<T> {
 
     const encoded = encodeReplacement(codec, scope.key, value, { stored, writer: store.session.writer });
     const rules = { persistent: true, createsKey: stored.length === 0 };
-    const result = await store.write(scope, { value: encoded, context, replaced: siblings }, rules);
+    const result = await store
+      .write(scope, { value: encoded, context, replaced: siblings }, rules)
+      .catch((error: unknown) => {
+        if (hasRemovals(codec) && refused(error, 'VALUE_TOO_LARGE')) (error as Error).message += `; ${REMOVALS_COUNT}`;
+        throw error;
+      });
     return { value: isMerged(codec) ? decodeValue(codec, scope.key, encoded) : value, result };
   }
 
-  private apply(change: Change<T>, stored: readonly Uint8Array[]): T | Deletion {
+  private apply(change: Change<T>, stored: readonly Uint8Array[], context: Uint8Array): T | Deletion {
     const { key } = this.scope;
-    const old = resolveValue(this.codec, key, stored);
+    let old: T | undefined;
+    try {
+      old = resolveValue(this.codec, key, stored, context);
+    } catch (error) {
+      if (change !== deleteAny || !(error instanceof MapConflictError)) throw error;
+    }
     if (isThenable(old)) {
       throw new QuorateError(
         'CODEC_FAILED',

@@ -7,6 +7,7 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 export interface MergedValue {
   kind: MergedValue_Kind;
   entries: MergedValue_Entry[];
+  forgottenStamp: bigint;
 }
 
 export enum MergedValue_Kind {
@@ -24,7 +25,7 @@ export interface MergedValue_Entry {
 }
 
 function createBaseMergedValue(): MergedValue {
-  return { kind: 0, entries: [] };
+  return { kind: 0, entries: [], forgottenStamp: 0n };
 }
 
 export const MergedValue: MessageFns<MergedValue> = {
@@ -34,6 +35,12 @@ export const MergedValue: MessageFns<MergedValue> = {
     }
     for (const v of message.entries) {
       MergedValue_Entry.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.forgottenStamp !== 0n) {
+      if (BigInt.asUintN(64, message.forgottenStamp) !== message.forgottenStamp) {
+        throw new globalThis.Error("value provided for field message.forgottenStamp of type uint64 too large");
+      }
+      writer.uint32(24).uint64(message.forgottenStamp);
     }
     return writer;
   },
@@ -65,6 +72,14 @@ export const MergedValue: MessageFns<MergedValue> = {
             }
 
             message.entries.push(MergedValue_Entry.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.forgottenStamp = reader.uint64() as bigint;
             continue;
           }
         }

@@ -157,7 +157,8 @@ public final class Bucket<T> {
     public Versioned<T> put(byte[] key, Versioned<T> value, WriteOptions options) {
         requireNonNull(key, "key");
         requireNonNull(value, "value");
-        return waiting.await(calls.write(key, value.value(), value.context(), options, true), options.timeout(), true);
+        WriteCall.Change<T> change = new WriteCall.Change<>(value.value(), value.context(), value.basis());
+        return waiting.await(calls.write(key, change, options, true), options.timeout(), true);
     }
 
     /**
@@ -328,7 +329,7 @@ public final class Bucket<T> {
         } catch (QuorateException conflict) {
             return CompletableFuture.failedFuture(conflict);
         }
-        return calls.write(key, resolved, value.context(), options, false);
+        return calls.write(key, new WriteCall.Change<>(resolved, value.context(), value.basis()), options, false);
     }
 
     /** As {@link #putIfAbsent(String, Object)}. */

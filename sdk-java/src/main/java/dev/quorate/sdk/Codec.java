@@ -11,6 +11,9 @@ import java.nio.charset.StandardCharsets;
  * {@link QuorateException.Reason#CODEC_FAILED} where the value is used. Libraries plug in by {@link #of}: for Jackson
  * {@code Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, Cart.class))}, for
  * protobuf {@code Codec.of(Cart::toByteArray, Cart.parser()::parseFrom)}.
+ *
+ * <p>If the bytes are JSON, a change keeps the members and digits that the codec would lose. That holds for an update, for a put of {@link Versioned#with},
+ * and for a put in {@link QuorateClient#transact} of a key that the function has read.
  */
 public interface Codec<T> {
     /** A fresh array, which the client keeps. */
@@ -18,6 +21,11 @@ public interface Codec<T> {
 
     /** The value of bytes that {@link #encode} made, perhaps in an older version of the program. */
     T decode(byte[] bytes);
+
+    /** This codec, with changes that store just what {@link #encode} gives. They drop the members of the stored JSON that the codec does not know. */
+    default Codec<T> droppingUnknown() {
+        return new DroppingCodec<>(this);
+    }
 
     /** The bytes as they are. */
     static Codec<byte[]> bytes() {
@@ -37,8 +45,8 @@ public interface Codec<T> {
     }
 
     /**
-     * JSON, written and read by Jackson 3, which the program adds to its own dependencies. Unknown properties are ignored, and missing ones are null or zero. For a
-     * generic type or a mapper of your own, use {@link #of}.
+     * JSON, written and read by Jackson 3, which the program adds to its own dependencies. Missing properties are null or zero. Decoding fails for
+     * an integer that a {@code double} or {@code float} would round, and for a fraction where the type has a whole number. For a generic type or a mapper of your own, use {@link #of}.
      *
      * @throws IllegalStateException if {@code tools.jackson.core:jackson-databind} is not on the class path, or has too old a {@code jackson-annotations} beside it
      */

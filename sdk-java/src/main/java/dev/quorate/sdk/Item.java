@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A key together with its bucket, for transactions; see {@link Bucket#item(String)} and {@link Partition#item(SortKey)}. Thread-safe. */
@@ -20,7 +21,11 @@ public final class Item<T> {
     }
 
     ByteString encode(T value) {
-        return ByteString.copyFrom(shape.encode(requireNonNull(value, "value")));
+        return encode(value, List.of());
+    }
+
+    ByteString encode(T value, List<ByteString> basis) {
+        return ByteString.copyFrom(shape.encode(requireNonNull(value, "value"), basis));
     }
 
     public String bucket() {

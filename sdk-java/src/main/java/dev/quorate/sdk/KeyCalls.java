@@ -44,22 +44,18 @@ final class KeyCalls<T> {
 
     CompletableFuture<Versioned<T>> write(
             byte[] key, @Nullable T value, @Nullable Context seen, WriteOptions options, boolean wait) {
+        return write(key, new WriteCall.Change<>(value, seen), options, wait);
+    }
+
+    CompletableFuture<Versioned<T>> write(byte[] key, WriteCall.Change<T> change, WriteOptions options, boolean wait) {
         requireNonNull(key, "key");
         requireNonNull(options, "options");
         long nowNanos = startNanos(wait);
         WriteCall<T> call;
         try {
-            boolean usesLane = seen != null || options.carryContext();
+            boolean usesLane = change.explicitContext() != null || options.carryContext();
             long deadlineNanos = engine.deadlineNanos(nowNanos, options.timeout());
-            call = new WriteCall<>(
-                    engine,
-                    shape,
-                    key.clone(),
-                    new WriteCall.Change<>(value, seen),
-                    options,
-                    usesLane,
-                    nowNanos,
-                    deadlineNanos);
+            call = new WriteCall<>(engine, shape, key.clone(), change, options, usesLane, nowNanos, deadlineNanos);
         } catch (QuorateException cannotBeSent) {
             return CompletableFuture.failedFuture(cannotBeSent);
         }

@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.TransactWriteRequest.Action;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -43,6 +44,15 @@ final class KeyUse {
                 .filter(Sibling::hasValue)
                 .map(Sibling::getValue)
                 .findFirst());
+    }
+
+    /** What a put builds on: the value that the key has for the function, if that has read the key. */
+    List<ByteString> basis() {
+        Versioned<?> seen = seen();
+        if (seen == null || change.hasDelete()) {
+            return List.of();
+        }
+        return change.hasPut() ? List.of(change.getPut()) : seen.basis();
     }
 
     void replace(Action putOrDelete, boolean keepsExpiry) {

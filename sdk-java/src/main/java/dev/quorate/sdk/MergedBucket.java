@@ -7,16 +7,19 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one bucket, whose values are sets, maps or counters. There is no put, which would drop concurrent changes. Each value that a method returns or
+ * The keys of one bucket, whose values are sets, maps or counters. Change them with {@code update}; a read fails with a {@link MapConflictException} if a removed name might return. Each value that a method returns or
  * passes on is a new one, and may be modified. Thread-safe.
  *
  * <pre>{@code
@@ -26,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MergedBucket<T> {
     private final Bucket<MergedValue> stored;
+
+    /** The same keys for a delete, which also takes a map with a conflict. */
+    private final Bucket<MergedValue> deletable;
+
     private final ValueShape<MergedValue> shape;
     private final MergedType<T> type;
     private final MergedValue empty;
@@ -33,11 +40,21 @@ public final class MergedBucket<T> {
 
     MergedBucket(Engine engine, String name, MergedType<T> type, String writer) {
         Codec<MergedValue> codec = Codec.of(MergedValue::toByteArray, bytes -> MergedValues.decode(type.kind, bytes));
-        this.shape = new ValueShape<>(name, codec, MergedValues.JOIN);
+        this.shape = new ValueShape<>(name, codec, MergedBucket::merge);
         this.stored = new Bucket<>(engine, shape);
+        this.deletable = new Bucket<>(engine, new ValueShape<>(name, codec, MergedValues::join));
         this.type = type;
         this.empty = MergedValue.newBuilder().setKind(type.kind).build();
         this.writer = writer;
+    }
+
+    private static MergedValue merge(List<MergedValue> siblings) {
+        int inDoubt = MergedValues.inDoubt(siblings).size();
+        if (inDoubt > 0) {
+            throw new MapConflictException(
+                    siblings.stream().map(MergedValues::live).toList(), inDoubt, Context.EMPTY);
+        }
+        return MergedValues.join(siblings);
     }
 
     /** Empty for an absent key. */
@@ -74,12 +91,55 @@ public final class MergedBucket<T> {
         WriteOptions writing = exact(requireNonNull(options, "options"));
         ReadOptions reading = Options.readingLike(writing);
         UnaryOperator<@Nullable MergedValue> step = old -> changed(old == null ? empty : old, change);
-        return view(stored.update(key, step, reading, writing).orElse(empty));
+        try {
+            return view(stored.update(key, step, reading, writing).orElse(empty));
+        } catch (QuorateException failure) {
+            if (failure.reason() != QuorateException.Reason.VALUE_TOO_LARGE || isCounter()) {
+                throw failure;
+            }
+            throw new QuorateException(
+                    failure,
+                    failure.getMessage()
+                            + "; the names that were removed in the last two minutes count too, so after many removals try again later",
+                    failure.details(),
+                    TransactionFacts.NONE);
+        }
+    }
+
+    /**
+     * Replaces the siblings of a set or map that a context covers, such as that of a {@link MapConflictException}.
+     *
+     * @throws QuorateException with {@code PRECONDITION_FAILED} if the key has changed since
+     */
+    public void put(String key, Versioned<T> value) {
+        put(Bucket.utf8(key), value, WriteOptions.DEFAULT);
+    }
+
+    /** @param options their consistency, mode and timeout are also those of a read that comes first */
+    public void put(byte[] key, Versioned<T> value, WriteOptions options) {
+        requireNonNull(key, "key");
+        requireNonNull(value, "value");
+        requireNonNull(options, "options");
+        if (isCounter() || value.context().isEmpty()) {
+            throw QuorateException.local(
+                    QuorateException.Reason.REQUEST_INVALID,
+                    "a put would drop concurrent changes of a set, map or counter; use update",
+                    null);
+        }
+        Versioned<MergedValue> seen = stored.get(key, Options.readingLike(options));
+        List<MergedValue> siblings = seen.isPresent() ? seen.valuesOldestFirst() : List.of(empty);
+        MergedValue next = encode(MergedValues.join(siblings), MergedValues.inDoubt(siblings), value.value());
+        // The context of a partial answer never covers all siblings.
+        stored.put(key, Versioned.of(next, value.context()), options.withIfCurrent(!seen.isPartial()));
+    }
+
+    private boolean isCounter() {
+        return type.kind == MergedValue.Kind.KIND_COUNTER;
     }
 
     /** The writer of a counter must see its own last write, so it needs strict quorums. */
     private WriteOptions exact(WriteOptions options) {
-        if (type.kind != MergedValue.Kind.KIND_COUNTER) {
+        if (!isCounter()) {
             return options;
         }
         if (options.w() != null) {
@@ -94,11 +154,12 @@ public final class MergedBucket<T> {
 
     /** Deletes what it reads first. */
     public void delete(String key) {
-        update(key, old -> null);
+        delete(Bucket.utf8(key));
     }
 
     public void delete(byte[] key) {
-        update(key, old -> null, WriteOptions.DEFAULT);
+        WriteOptions writing = exact(WriteOptions.DEFAULT);
+        deletable.update(requireNonNull(key, "key"), old -> null, Options.readingLike(writing), writing);
     }
 
     /**
@@ -161,25 +222,36 @@ public final class MergedBucket<T> {
         return stored.deleteRange(prefix, options);
     }
 
-    /** The changes of the keys, as in {@link Bucket#watch}. An entry has the merged value, and no expiry. */
+    /** The changes of the keys, as in {@link Bucket#watch}. An entry has the merged value, and no expiry. That of a map with a conflict has the siblings. */
     public Watch<T> watch(WatchOptions options) {
         return stored.watch(options, entry -> view(Versioned.listed(shape, entry)));
     }
 
     @SuppressWarnings("unchecked") // An absent key has no value of either type.
     private Versioned<T> view(Versioned<MergedValue> state) {
-        return state.isPresent() ? Versioned.of(view(state.value()), state.context()) : (Versioned<T>) state;
+        try {
+            return state.isPresent() ? Versioned.of(view(state.value()), state.context()) : (Versioned<T>) state;
+        } catch (MapConflictException conflict) {
+            // An exception would keep the watch from the other keys of its page.
+            List<Sibling<T>> siblings = state.siblings().stream()
+                    .sorted(Comparator.comparing(Sibling::updateTime))
+                    .map(each -> new Sibling<>(view(each.value()), each.versionId(), each.updateTime()))
+                    .toList();
+            return Versioned.of(siblings, state.context(), 0);
+        }
     }
 
     private @Nullable MergedValue changed(MergedValue old, UnaryOperator<@Nullable T> change) {
         T value = change.apply(view(old));
+        return value == null ? null : encode(old, Set.of(), value);
+    }
+
+    private MergedValue encode(MergedValue old, Set<String> inDoubt, T value) {
         long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-        return value == null
-                ? null
-                : coded(
-                        "encode",
-                        () -> MergedValues.changed(
-                                old, type.entries.of(value, MergedValues.live(old), writer), nowMicros));
+        return coded(
+                "encode",
+                () -> MergedValues.changed(
+                        old, inDoubt, type.entries.of(value, MergedValues.live(old), writer), nowMicros));
     }
 
     private T view(MergedValue value) {

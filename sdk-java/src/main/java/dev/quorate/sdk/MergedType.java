@@ -55,12 +55,12 @@ public final class MergedType<T> {
         return new MergedType<>(Kind.KIND_COUNTER, MergedType::total, (value, old, writer) -> {
             Map<String, String> sums = new TreeMap<>(old);
             sums.remove(writer);
-            sums.put(writer, Long.toString(value - total(sums)));
+            sums.put(writer, Long.toString(Math.subtractExact(value, total(sums))));
             return sums;
         });
     }
 
     private static long total(Map<String, String> sums) {
-        return sums.values().stream().mapToLong(Long::parseLong).sum();
+        return sums.values().stream().mapToLong(Long::parseLong).reduce(0, Math::addExact);
     }
 }

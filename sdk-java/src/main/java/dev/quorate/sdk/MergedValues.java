@@ -9,17 +9,18 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The stored form of sets, maps and counters, by the rules in {@code merged_value.proto}. */
 final class MergedValues {
-    static final Resolver<MergedValue> JOIN = MergedValues::join;
-
     private static final int REMOVAL_BYTES = 4096;
     private static final int BYTES_OF_A_REMOVAL = 16;
+    private static final long MIN_REMOVAL_LIFE_MICROS = 120_000_000;
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
     private static final BinaryOperator<Entry> LATER = BinaryOperator.maxBy(Comparator.comparingLong(Entry::getStamp)
             .thenComparing(Entry::hasValue)
@@ -36,7 +37,25 @@ final class MergedValues {
     }
 
     static MergedValue join(List<MergedValue> siblings) {
-        return valueOf(siblings.get(0).getKind(), byName(siblings));
+        long forgottenStamp = siblings.stream()
+                .mapToLong(MergedValue::getForgottenStamp)
+                .max()
+                .orElseThrow();
+        return valueOf(siblings.get(0).getKind(), byName(siblings), forgottenStamp);
+    }
+
+    /** The names that the join has with a value, although a sibling may have removed them and forgotten that. */
+    static Set<String> inDoubt(List<MergedValue> siblings) {
+        Set<String> names = new TreeSet<>();
+        SortedMap<ByteString, Entry> joined = byName(siblings);
+        for (MergedValue sibling : siblings) {
+            Map<ByteString, Entry> lacking = new TreeMap<>(joined);
+            sibling.getEntriesList().forEach(entry -> lacking.remove(entry.getNameBytes()));
+            lacking.values().stream()
+                    .filter(entry -> entry.hasValue() && entry.getStamp() < sibling.getForgottenStamp())
+                    .forEach(entry -> names.add(entry.getName()));
+        }
+        return names;
     }
 
     static Map<String, String> live(MergedValue value) {
@@ -47,19 +66,20 @@ final class MergedValues {
         return entries;
     }
 
-    /** Stamps what differs from the wanted entries, and drops the oldest removals. */
-    static MergedValue changed(MergedValue old, Map<String, String> wanted, long nowMicros) {
+    /** Stamps what differs from the wanted entries or is in doubt, and forgets the oldest removals. */
+    static MergedValue changed(MergedValue old, Set<String> inDoubt, Map<String, String> wanted, long nowMicros) {
+        long minStamp = Math.max(nowMicros, old.getForgottenStamp() + 1);
         SortedMap<ByteString, Entry> entries = byName(List.of(old));
         Map<String, String> before = live(old);
         before.keySet().stream()
                 .filter(name -> !wanted.containsKey(name))
-                .forEach(name -> stamp(entries, name, null, nowMicros));
+                .forEach(name -> stamp(entries, name, null, minStamp));
         wanted.forEach((name, value) -> {
             if (!StandardCharsets.UTF_8.newEncoder().canEncode(name + ' ' + value)) {
                 throw new IllegalArgumentException("a string has half a character");
             }
-            if (!value.equals(before.get(name))) {
-                stamp(entries, name, value, nowMicros);
+            if (!value.equals(before.get(name)) || inDoubt.contains(name)) {
+                stamp(entries, name, value, minStamp);
             }
         });
         List<Entry> removals = entries.values().stream()
@@ -67,19 +87,21 @@ final class MergedValues {
                 .sorted(Comparator.comparingLong(Entry::getStamp).reversed())
                 .toList();
         long room = REMOVAL_BYTES;
+        long forgottenStamp = old.getForgottenStamp();
         for (Entry removal : removals) {
             room -= BYTES_OF_A_REMOVAL + removal.getNameBytes().size();
-            if (room < 0 && !before.containsKey(removal.getName())) {
+            if (room < 0 && removal.getStamp() <= nowMicros - MIN_REMOVAL_LIFE_MICROS) {
                 entries.remove(removal.getNameBytes());
+                forgottenStamp = Math.max(forgottenStamp, removal.getStamp());
             }
         }
-        return valueOf(old.getKind(), entries);
+        return valueOf(old.getKind(), entries, forgottenStamp);
     }
 
-    private static void stamp(Map<ByteString, Entry> entries, String name, @Nullable String value, long nowMicros) {
+    private static void stamp(Map<ByteString, Entry> entries, String name, @Nullable String value, long minStamp) {
         ByteString key = ByteString.copyFromUtf8(name);
         long replaced = entries.getOrDefault(key, Entry.getDefaultInstance()).getStamp();
-        Entry.Builder entry = Entry.newBuilder().setName(name).setStamp(Math.max(nowMicros, replaced + 1));
+        Entry.Builder entry = Entry.newBuilder().setName(name).setStamp(Math.max(minStamp, replaced + 1));
         entries.put(key, (value == null ? entry : entry.setValue(value)).build());
     }
 
@@ -91,10 +113,12 @@ final class MergedValues {
         return entries;
     }
 
-    private static MergedValue valueOf(MergedValue.Kind kind, SortedMap<ByteString, Entry> entries) {
+    private static MergedValue valueOf(
+            MergedValue.Kind kind, SortedMap<ByteString, Entry> entries, long forgottenStamp) {
         return MergedValue.newBuilder()
                 .setKind(kind)
                 .addAllEntries(entries.values())
+                .setForgottenStamp(forgottenStamp)
                 .build();
     }
 }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Why a call has no answer. The message is complete on its own: what was missing, which nodes were tried at which addresses, and what each
  * said.
  */
-public sealed class QuorateException extends RuntimeException permits LeaseHeldException, LeaseLostException {
+public sealed class QuorateException extends RuntimeException
+        permits LeaseHeldException, LeaseLostException, MapConflictException {
     private static final long serialVersionUID = 1L;
 
     /**
@@ -77,9 +78,9 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
         CONNECT_FAILED,
         /** The connection broke after the request was sent. Written: maybe. Retry: yes. */
         CONNECTION_LOST,
-        /** The key holds several values and the bucket has no resolver; see {@code Versioned.siblings()}. Written: no. Retry: no. */
+        /** The key holds several values and the bucket has no resolver; see {@code Versioned.siblings()} and {@link MapConflictException}. Written: no. Retry: no. */
         CONFLICT,
-        /** The codec or the resolver of the bucket threw an exception. Written: no. Retry: no. */
+        /** The codec or the resolver of the bucket threw an exception, or a change would lose a part of the stored JSON. Written: no. Retry: no. */
         CODEC_FAILED,
         /** The waiting thread was interrupted. Written: maybe. Retry: no. */
         INTERRUPTED,

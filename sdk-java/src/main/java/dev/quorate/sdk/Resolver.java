@@ -19,7 +19,7 @@ public interface Resolver<T> {
      * clients, all succeed and only one counts. In a linearizable bucket, {@code update} is atomic and needs no resolver.
      */
     static <T> Resolver<T> latest() {
-        return siblings -> siblings.get(siblings.size() - 1);
+        return new LatestResolver<>();
     }
 
     /** Merges pairwise, for example {@code Resolver.merging(Cart::merge)}; the function should be associative, commutative and idempotent. */

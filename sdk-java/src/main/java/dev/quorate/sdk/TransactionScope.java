@@ -7,6 +7,7 @@ import dev.quorate.proto.kv.v1.TransactWriteRequest.Action;
 import dev.quorate.sdk.routing.Ring;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -100,10 +101,15 @@ public final class TransactionScope {
         put(item, value, ActionOptions.DEFAULT);
     }
 
-    /** A key that the function has read keeps its expiry, unless the options have {@code withTtl} or {@code withKeepTtl}. */
+    /** A key that the function has read keeps its expiry, unless the options have {@code withTtl} or {@code withKeepTtl}. Its JSON also keeps what the codec does not know, as in an update. */
     public <T> void put(Item<T> item, T value, ActionOptions options) {
         Action.Builder put = requireNonNull(options, "options").toAction();
-        replace(item, put.setPut(requireNonNull(item, "item").encode(value)), !options.namesExpiry);
+        replace(item, put.setPut(requireNonNull(item, "item").encode(value, basisOf(item))), !options.namesExpiry);
+    }
+
+    private synchronized List<ByteString> basisOf(Item<?> item) {
+        KeyUse use = uses.get(item);
+        return use == null ? List.of() : use.basis();
     }
 
     public void delete(Bucket<?> bucket, String key) {

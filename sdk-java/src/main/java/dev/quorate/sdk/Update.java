@@ -128,7 +128,7 @@ final class Update<T> {
                 engine,
                 shape,
                 key,
-                new WriteCall.Change<>(changed.next(), seen.context()),
+                new WriteCall.Change<>(changed.next(), seen.context(), seen.basis()),
                 conditioned(creates, seen),
                 false,
                 engine.nanos(),

@@ -2,6 +2,9 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,59 @@ record ValueShape<T>(
         } catch (RuntimeException failure) {
             throw QuorateException.codecFailed("encode", failure);
         }
+    }
+
+    /** @param basis the stored values from which this one was made, oldest first */
+    byte[] encode(T value, List<ByteString> basis) {
+        byte[] encoded = encode(value);
+        if (basis.isEmpty() || codec instanceof DroppingCodec || !JsonTree.mayBeIn(encoded)) {
+            return encoded;
+        }
+        try {
+            return keepUnknown(
+                    encoded, resolver instanceof LatestResolver ? List.of(basis.get(basis.size() - 1)) : basis);
+        } catch (RuntimeException failure) {
+            throw QuorateException.local(
+                    QuorateException.Reason.CODEC_FAILED,
+                    "cannot keep what the codec does not know: " + failure.getMessage()
+                            + "; nothing was written; use a codec that knows the whole value, or its droppingUnknown()",
+                    failure);
+        }
+    }
+
+    private byte[] keepUnknown(byte[] encoded, List<ByteString> basis) {
+        List<UnknownMembers.Version<byte[]>> newestFirst = new ArrayList<>();
+        for (ByteString sibling : basis) {
+            byte[] stored = sibling.toByteArray();
+            byte[] known = known(stored);
+            if (!Arrays.equals(stored, known)) {
+                newestFirst.add(0, new UnknownMembers.Version<>(stored, known));
+            }
+        }
+        byte[] restored = newestFirst.isEmpty() ? encoded : UnknownMembers.restore(encoded, newestFirst);
+        if (!Arrays.equals(restored, encoded)) {
+            byte[] reread = encode(decode(restored.clone()));
+            if (!JsonTree.same(reread, encoded) && !JsonTree.same(reread, known(encoded))) {
+                throw new IllegalArgumentException(
+                        "the members that the codec does not write would change the value that it reads");
+            }
+        }
+        return restored;
+    }
+
+    /** What decoding and encoding make of a stored value, or that value itself if there is nothing to keep. */
+    private byte[] known(byte[] stored) {
+        if (!JsonTree.mayBeIn(stored)) {
+            return stored;
+        }
+        T value;
+        try {
+            value = decode(stored.clone());
+        } catch (QuorateException unreadable) {
+            // The new value cannot stem from this one, so the program replaces it on purpose.
+            return stored;
+        }
+        return encode(value);
     }
 
     /** A shape that gives these bytes for any value. */

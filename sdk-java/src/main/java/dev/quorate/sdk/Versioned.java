@@ -34,9 +34,13 @@ public final class Versioned<T> {
     private @Nullable List<Sibling<T>> decoded;
     private @Nullable T resolved;
 
-    /** What only the answer to a get tells. */
-    private record Origin(boolean isSet, @Nullable Timestamp time) {
-        static final Origin NONE = new Origin(false, null);
+    /**
+     * What only some results know. The answer to a get has the first two.
+     *
+     * @param basis the bytes that the context stands for, if there are no stored siblings
+     */
+    private record Origin(boolean isSet, @Nullable Timestamp time, List<ByteString> basis) {
+        static final Origin NONE = new Origin(false, null, List.of());
     }
 
     private Versioned(
@@ -102,7 +106,7 @@ public final class Versioned<T> {
                 response.getReport(),
                 response.getPartial(),
                 siblings.isEmpty() ? 0 : siblings.get(0).getVersion(),
-                new Origin(type == BucketType.SET, response.hasTime() ? response.getTime() : null));
+                new Origin(type == BucketType.SET, response.hasTime() ? response.getTime() : null, List.of()));
     }
 
     static <T> Versioned<T> answered(
@@ -120,11 +124,13 @@ public final class Versioned<T> {
             ValueShape<T> shape,
             ByteString key,
             @Nullable T value,
+            @Nullable ByteString encoded,
             Context context,
             dev.quorate.proto.kv.v1.Report report,
             long version) {
         List<Sibling<T>> siblings = value == null ? List.of() : List.of(unwritten(value));
-        return new Versioned<>(shape, key, List.of(), siblings, context, report, false, version);
+        Origin origin = encoded == null ? Origin.NONE : new Origin(false, null, List.of(encoded));
+        return new Versioned<>(shape, key, List.of(), siblings, context, report, false, version, origin);
     }
 
     /** Of a put that the client has left out, because the next one replaced it. */
@@ -156,10 +162,33 @@ public final class Versioned<T> {
         return stored.get(0).getValue().toByteArray();
     }
 
-    /** The same knowledge with another value, to be put. */
+    /** The same knowledge with another value, to be put. That put keeps what the codec does not know of the stored JSON, as an update does. */
     public Versioned<T> with(T value) {
         requireNonNull(value, "value");
-        return new Versioned<>(shape, key, List.of(), List.of(unwritten(value)), context, report, false, version);
+        return new Versioned<>(
+                shape,
+                key,
+                List.of(),
+                List.of(unwritten(value)),
+                context,
+                report,
+                false,
+                version,
+                new Origin(false, null, basis()));
+    }
+
+    /** The stored values that a write with this replaces, oldest first, as far as they are known. */
+    List<ByteString> basis() {
+        if (stored.isEmpty()) {
+            return origin.basis();
+        }
+        return stored.stream()
+                .filter(sibling -> sibling.hasValue())
+                .sorted(Comparator.comparing(
+                                (dev.quorate.proto.kv.v1.Sibling sibling) -> instant(sibling.getUpdateTime()))
+                        .thenComparing(sibling -> sibling.getVersionId()))
+                .map(sibling -> sibling.getValue())
+                .toList();
     }
 
     /** Whether the key holds a value. */
@@ -343,7 +372,11 @@ public final class Versioned<T> {
                                                     .toList())),
                     null);
         }
-        return shape.resolve(shape.resolver(), valuesOldestFirst());
+        try {
+            return shape.resolve(shape.resolver(), valuesOldestFirst());
+        } catch (MapConflictException conflict) {
+            throw conflict.withContext(context);
+        }
     }
 
     boolean hasResolver() {

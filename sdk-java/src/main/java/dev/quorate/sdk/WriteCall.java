@@ -39,8 +39,13 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     /**
      * @param value null to delete
      * @param explicitContext what the write replaces; null to carry the context of this client's last write of the key
+     * @param basis the stored values from which the value was made, oldest first
      */
-    record Change<T>(@Nullable T value, @Nullable Context explicitContext) {}
+    record Change<T>(@Nullable T value, @Nullable Context explicitContext, List<ByteString> basis) {
+        Change(@Nullable T value, @Nullable Context explicitContext) {
+            this(value, explicitContext, List.of());
+        }
+    }
 
     /**
      * @param usesLane whether to wait for this client's earlier writes of the key; false for blind writes, and for updates, which hold the
@@ -58,7 +63,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         super(engine, shape.bucket(), key, usesLane, startNanos, deadlineNanos);
         this.shape = shape;
         this.value = change.value();
-        this.encoded = value == null ? null : UnsafeByteOperations.unsafeWrap(shape.encode(value));
+        this.encoded = value == null ? null : UnsafeByteOperations.unsafeWrap(shape.encode(value, change.basis()));
         this.explicitContext = change.explicitContext();
         Sizes.checkWrite(key, valueBytes(), explicitContext);
         if (options.ifCurrent() && (explicitContext == null || explicitContext.isEmpty())) {
@@ -288,6 +293,6 @@ final class WriteCall<T> extends Call<Versioned<T>> {
                 this,
                 options.returnSiblings()
                         ? Versioned.answered(shape, key, siblings, seen, report, false)
-                        : Versioned.written(shape, key, value, seen, report, version));
+                        : Versioned.written(shape, key, value, encoded, seen, report, version));
     }
 }

@@ -37,7 +37,11 @@ final class FormerJavaSdk extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (Stream.of("dev.quorate.sdk.", JavaDriver.class.getName(), JavaPartitionSteps.class.getName())
+        if (Stream.of(
+                        "dev.quorate.sdk.",
+                        JavaDriver.class.getName(),
+                        JavaPartitionSteps.class.getName(),
+                        JavaJsonCodecs.class.getName())
                 .noneMatch(name::startsWith)) {
             return super.loadClass(name, resolve);
         }

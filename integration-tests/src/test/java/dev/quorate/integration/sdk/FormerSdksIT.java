@@ -57,10 +57,27 @@ final class FormerSdksIT {
         FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("programs"));
         SdkDrivers drivers = new SdkDrivers().add(SdkDrivers.FORMER_PROGRAM, former::program);
         // An empty transaction and a sort key of 481 bytes were errors, and succeed now.
+        // A set that forgets removals now stores their highest stamp, so its bytes differ.
         Stream<Situation> situations = former.situations().stream()
                 .filter(Situation::isQuickAndDirect)
-                .map(situation -> situation.withoutSteps("{actions: []}").withoutSteps("%REPEAT(k,481)"));
+                .map(situation -> situation
+                        .withoutSteps("{actions: []}")
+                        .withoutSteps("%REPEAT(k,481)")
+                        .withoutSteps("siblings: [\"080112f00f"));
         return SituationTests.of(situations, drivers, nodes);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> thePreviousSdksReadTheMapsOfTheseSdks() throws Exception {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("maps"));
+        Situation reading = Situation.of(
+                "A map with a forgotten stamp is read and changed",
+                "put {codec: hex, value: '0802120f0a04636974791084071a044f736c6f18e807'}",
+                "update {client: java, codec: map, assign: {theme: dark}}",
+                "get {codec: map} -> {value: {city: Oslo, theme: dark}}",
+                "update {codec: map, assign: {city: null}}",
+                "get {client: java, codec: map} -> {value: {theme: dark}}");
+        return SituationTests.of(Stream.of(reading), former.allSdks(), nodes);
     }
 
     /** Each SDK adds to a key that transactions change all the time, together with its twin. */

@@ -11,6 +11,7 @@ import dev.quorate.sdk.Context;
 import dev.quorate.sdk.Increment;
 import dev.quorate.sdk.Lease;
 import dev.quorate.sdk.LeaseOptions;
+import dev.quorate.sdk.MapConflictException;
 import dev.quorate.sdk.MergedBucket;
 import dev.quorate.sdk.MergedType;
 import dev.quorate.sdk.Mode;
@@ -106,7 +107,9 @@ final class JavaDriver implements SdkDriver {
         }
 
         String text(String name) {
-            return optional(name).map(JsonElement::getAsString).orElse("");
+            return optional(name)
+                    .map(value -> value.isJsonObject() ? value.toString() : value.getAsString())
+                    .orElse("");
         }
 
         List<String> texts(String name) {
@@ -214,7 +217,9 @@ final class JavaDriver implements SdkDriver {
             // The other SDKs refuse such settings when they connect.
             result = Map.of("error", QuorateException.Reason.CONNECT_FAILED, "message", unusable.toString());
         } catch (QuorateException failure) {
-            result = describe(failure);
+            result = failure.reason() == QuorateException.Reason.CONFLICT
+                    ? describeConflict(failure)
+                    : describe(failure);
         }
         return GSON.toJsonTree(result).getAsJsonObject();
     }
@@ -226,6 +231,17 @@ final class JavaDriver implements SdkDriver {
                 "retryable", failure.retryable(),
                 "details", failure.details(),
                 "message", String.valueOf(failure.getMessage()));
+    }
+
+    private static Map<String, ?> describeConflict(QuorateException failure) {
+        Map<String, Object> fields = new HashMap<>(describe(failure));
+        // The SDK of a former release must not load the subclass, which its own exception does not permit.
+        if (failure.getClass() != QuorateException.class) {
+            MapConflictException conflict = (MapConflictException) failure;
+            fields.put("maps", conflict.siblings());
+            fields.put("context", HEX.formatHex(conflict.context().toBytes()));
+        }
+        return fields;
     }
 
     private Map<String, ?> perform(Step step) {
@@ -270,20 +286,30 @@ final class JavaDriver implements SdkDriver {
                     return items;
                 });
             case "map" ->
-                perform(step, client.bucket(name, MergedType.map()), entries -> {
-                    step.fields
-                            .getAsJsonObject("assign")
-                            .asMap()
-                            .forEach((field, value) -> entries.compute(
-                                    field, (same, old) -> value.isJsonNull() ? null : value.getAsString()));
-                    return entries;
-                });
-            default ->
+                step.text("op").equals("put")
+                        ? putMap(step, client.bucket(name, MergedType.map()))
+                        : perform(step, client.bucket(name, MergedType.map()), entries -> {
+                            step.fields
+                                    .getAsJsonObject("assign")
+                                    .asMap()
+                                    .forEach((field, value) -> entries.compute(
+                                            field, (same, old) -> value.isJsonNull() ? null : value.getAsString()));
+                            return entries;
+                        });
+            case "counter" ->
                 perform(
                         step,
                         client.bucket(name, MergedType.counter()),
                         count -> count + Long.parseLong(step.text("plus")));
+            default -> perform(step, JavaJsonCodecs.bucket(client, name, step.text("codec")));
         };
+    }
+
+    private static Map<String, ?> putMap(Step step, MergedBucket<Map<String, String>> bucket) {
+        Map<String, String> entries = new TreeMap<>();
+        step.fields.getAsJsonObject("value").asMap().forEach((name, value) -> entries.put(name, value.getAsString()));
+        bucket.put(step.bytes("key"), Versioned.of(entries, step.seen().context()), step.writing());
+        return Map.of();
     }
 
     private QuorateClient client(String client) {
@@ -488,6 +514,11 @@ final class JavaDriver implements SdkDriver {
     }
 
     private static @Nullable String changed(Step step, @Nullable String old) {
+        if (step.fields.has("merge")) {
+            JsonObject members = GSON.fromJson(old, JsonObject.class);
+            step.fields.getAsJsonObject("merge").asMap().forEach(members::add);
+            return members.toString();
+        }
         return step.fields.has("append")
                 ? (old == null ? "" : old) + step.text("append")
                 : step.optional("to").map(JsonElement::getAsString).orElse(null);

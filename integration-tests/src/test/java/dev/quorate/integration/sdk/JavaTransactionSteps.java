@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** One step of the {@link JavaDriver} for transactions. Its values are texts. */
+/** One step of the {@link JavaDriver} for transactions. Its values are texts, unless the codec is {@code order}. */
 final class JavaTransactionSteps {
     private static final class ScriptedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -154,7 +154,10 @@ final class JavaTransactionSteps {
     }
 
     private Bucket<String> bucketOf(Step action) {
-        return client.bucket((action.fields().has("bucket") ? action : step).text("bucket"), Codec.utf8());
+        String name = (action.fields().has("bucket") ? action : step).text("bucket");
+        return step.text("codec").equals("order")
+                ? JavaJsonCodecs.bucket(client, name, "order")
+                : client.bucket(name, Codec.utf8());
     }
 
     private Item<String> itemOf(Step action) {

@@ -35,7 +35,8 @@ public enum Sdk {
             tar -C "$REPOSITORY" --exclude=node_modules --exclude=dist --exclude=venv --exclude=bin --exclude=build \
                 -c %s proto/src/main docs/reference/errors.md docs/hash-vectors.csv .gitignore LICENSE \
                 integration-tests/sdk-conformance/order-vectors.csv integration-tests/sdk-conformance/draw-vectors.csv \
-                integration-tests/sdk-conformance/limit-vectors.csv \
+                integration-tests/sdk-conformance/limit-vectors.csv integration-tests/sdk-conformance/map-vectors.csv \
+                integration-tests/sdk-conformance/json-vectors.txt \
                 integration-tests/sdk-conformance/partition-vectors.csv | tar -C "$QUORATE" -x
             """;
 

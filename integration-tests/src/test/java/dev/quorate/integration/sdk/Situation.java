@@ -74,6 +74,9 @@ record Situation(String name, List<Line> lines) {
             if (fields().has("orUnknown") && hasUnknownOutcome(result)) {
                 return true;
             }
+            if (fields().has("orError") && fields().get("orError").equals(result.get("error"))) {
+                return true;
+            }
             JsonObject expected = objectIn(arrow() + ARROW.length(), text.length());
             return Stream.of("error", "errors").noneMatch(name -> result.has(name) && !expected.has(name))
                     && expected.keySet().stream().allMatch(name -> matches(expected.get(name), result.get(name)));

@@ -3,10 +3,20 @@ package dev.quorate.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.proto.kv.v1.MergedValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +32,7 @@ class MergedValuesLawTest {
             wanted.compute(
                     "n" + random.nextInt(4),
                     (name, old) -> random.nextBoolean() ? null : "v".repeat(random.nextInt(3)));
-            value = MergedValues.changed(value, wanted, random.nextInt(4));
+            value = MergedValues.changed(value, Set.of(), wanted, random.nextInt(4));
             assertThat(MergedValues.live(value)).isEqualTo(wanted);
         }
         return value;
@@ -47,13 +57,76 @@ class MergedValuesLawTest {
         }
     }
 
+    /** One side removes long names at any pace, while the other only changes a name of its own. */
+    @Test
+    void aRemovedNameNeverReturnsUnnoticed() {
+        int conflicts = 0;
+        for (long seed = 0; seed < SeedCount.scaled(500); seed++) {
+            Random random = new Random(seed);
+            Map<String, String> wanted = new HashMap<>();
+            for (int name = 0; name < 6; name++) {
+                wanted.put(Integer.toString(name).repeat(1500), "v");
+            }
+            MergedValue removing = MergedValues.changed(EMPTY, Set.of(), wanted, 1);
+            Map<String, String> withOwn = new HashMap<>(wanted);
+            withOwn.put("own", "v");
+            MergedValue other = MergedValues.changed(removing, Set.of(), withOwn, 2);
+            Set<String> removed = new HashSet<>();
+            long nowMicros = 2;
+            for (int step = 0; step < 6; step++) {
+                nowMicros += random.nextInt(60_000_000);
+                removed.add(Integer.toString(random.nextInt(6)).repeat(1500));
+                wanted.keySet().removeAll(removed);
+                removing = MergedValues.changed(removing, Set.of(), wanted, nowMicros);
+
+                Set<String> inDoubt = MergedValues.inDoubt(List.of(removing, other));
+                Set<String> back =
+                        new HashSet<>(MergedValues.live(join(removing, other)).keySet());
+                back.retainAll(removed);
+                assertThat(inDoubt.containsAll(back)).as("seed %d", seed).isTrue();
+                assertThat(inDoubt.isEmpty() || nowMicros > 120_000_000)
+                        .as("seed %d", seed)
+                        .isTrue();
+                conflicts += back.size();
+            }
+        }
+        assertThat(conflicts).isPositive();
+    }
+
+    @Test
+    void followsTheSharedVectors() throws IOException {
+        List<String> lines = Files.readAllLines(Path.of("../../integration-tests/sdk-conformance/map-vectors.csv"));
+        assertThat(lines).hasSizeGreaterThan(10);
+        for (String line : lines.subList(1, lines.size())) {
+            String[] row = Pattern.compile("\\((\\w+)\\*(\\d+)\\)")
+                    .matcher(line)
+                    .replaceAll(repeat -> repeat.group(1).repeat(Integer.parseInt(repeat.group(2))))
+                    .split(",", -1);
+            List<MergedValue> siblings = new ArrayList<>();
+            for (String hex : row[1].split(" ", -1)) {
+                siblings.add(MergedValues.decode(EMPTY.getKind(), HexFormat.of().parseHex(hex)));
+            }
+            Map<String, String> wanted = Stream.of(row[3].split(" ", -1))
+                    .filter(name -> !name.isEmpty())
+                    .collect(Collectors.toMap(name -> name, name -> "v"));
+            Set<String> inDoubt = MergedValues.inDoubt(siblings);
+            MergedValue written =
+                    MergedValues.changed(MergedValues.join(siblings), inDoubt, wanted, Long.parseLong(row[2]));
+
+            assertThat(String.join(" ", inDoubt)).as(row[0]).isEqualTo(row[4]);
+            assertThat(HexFormat.of().formatHex(written.toByteArray()))
+                    .as(row[0])
+                    .isEqualTo(row[5]);
+        }
+    }
+
     @Test
     @Tag("full")
     void aValueWithEndlessRemovalsStaysSmallAndKeepsTheNewest() {
         MergedValue value = EMPTY;
         MergedValue stale = EMPTY;
         for (int item = 0; item < 1_000; item++) {
-            value = MergedValues.changed(value, Map.of("item" + item, ""), item);
+            value = MergedValues.changed(value, Set.of(), Map.of("item" + item, ""), item * 1_000_000L);
             stale = item == 900 ? value : stale;
         }
 

@@ -1,0 +1,49 @@
+package dev.quorate.sdk;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The siblings of a map cannot be merged, because one may have removed names of another and forgotten that. The reason is {@code CONFLICT}. Resolve it with
+ * {@code bucket.put(key, Versioned.of(chosen, conflict.context()))}.
+ */
+public final class MapConflictException extends QuorateException {
+    private static final long serialVersionUID = 1L;
+
+    @SuppressWarnings("serial") // The unmodifiable list is serializable, as are its maps
+    private final List<Map<String, String>> siblings;
+
+    private final int inDoubt;
+    private final byte[] context;
+
+    MapConflictException(List<Map<String, String>> siblings, int inDoubt, Context context) {
+        super(
+                Reason.CONFLICT,
+                "one of " + siblings.size() + " siblings has forgotten its oldest removals, and may have removed "
+                        + inDoubt
+                        + " names of the others; choose from this exception's siblings(), and put the result with its context()",
+                false,
+                false,
+                List.of(),
+                Map.of(),
+                null);
+        this.siblings = siblings.stream().map(Map::copyOf).toList();
+        this.inDoubt = inDoubt;
+        this.context = context.toBytes();
+    }
+
+    /** A resolver does not know the context of its siblings. */
+    MapConflictException withContext(Context seen) {
+        return new MapConflictException(siblings, inDoubt, seen);
+    }
+
+    /** The map of each sibling, oldest first. The items of a set are names with empty values. */
+    public List<Map<String, String>> siblings() {
+        return siblings;
+    }
+
+    /** The context of the read that has found the siblings. */
+    public Context context() {
+        return Context.of(context);
+    }
+}

@@ -1,0 +1,68 @@
+"""A change of a value loses nothing that it has not touched, and brings no removed name back."""
+
+import json
+import pickle
+import re
+import unittest
+from pathlib import Path
+from typing import Any
+
+from test_order import vectors
+
+import quorate
+from quorate import _merged as merged
+from quorate import _unknown as unknown
+from quorate._codecs import decode, encode
+
+JSON_VECTORS = Path(__file__).parents[2] / "integration-tests/sdk-conformance/json-vectors.txt"
+
+
+def from_hex(text: str) -> bytes:
+    return bytes.fromhex(re.sub(r"\((\w+)\*(\d+)\)", lambda repeat: repeat[1] * int(repeat[2]), text))
+
+
+class JsonTest(unittest.TestCase):
+    def test_the_shared_vectors(self) -> None:
+        rows = [line.split(b" | ") for line in JSON_VECTORS.read_bytes().splitlines()[1:]]
+        self.assertGreater(len(rows), 20)
+        for rule, encoded, written, *pairs in rows:
+            with self.subTest(rule):
+                siblings = list(zip(pairs[::2], pairs[1::2], strict=True))
+                if written == b"fails":
+                    self.assertRaisesRegex(ValueError, "changed array", unknown.restore, encoded, siblings)
+                else:
+                    self.assertEqual(unknown.restore(encoded, siblings), written)
+
+    def test_an_unknown_member_must_not_undo_a_change(self) -> None:
+        def from_either_name(stored: bytes) -> dict[str, Any]:
+            members = json.loads(stored)
+            return {"city": city} if (city := members.get("city", members.get("town"))) else {}
+
+        codec = quorate.Codec(quorate.JSON.encode, from_either_name)
+        self.assertEqual(encode(codec, b"k", {"city": "Rome"}, [b'{"town":"Oslo"}']), b'{"town":"Oslo","city":"Rome"}')
+        self.assertRaisesRegex(quorate.QuorateError, "would change the value.*drop_unknown", encode, codec, b"k", {}, [b'{"town":"Oslo"}'])
+
+    def test_a_value_that_the_codec_cannot_read_or_write_can_be_replaced(self) -> None:
+        self.assertEqual(encode(quorate.JSON, b"k", {"a": 1}, [b'{"a":']), b'{"a":1}')
+        self.assertEqual(encode(quorate.JSON, b"k", {"a": 1, "b": 1.5}, [b'{"a":NaN,"b":1.50}']), b'{"a":1,"b":1.50}')
+
+    def test_a_byte_order_mark_and_half_a_character_hide_nothing(self) -> None:
+        codec = quorate.Codec(quorate.JSON.encode, lambda stored: {"a": json.loads(stored)["a"]})
+        self.assertEqual(encode(codec, b"k", {"a": 2}, [b'\xef\xbb\xbf {"a":1,"x":"\\ud800"}']), b'{"x":"\\ud800","a":2}')
+
+
+class MapTest(unittest.TestCase):
+    def test_the_shared_vectors(self) -> None:
+        rows = vectors("map-vectors.csv")
+        self.assertGreater(len(rows), 10)
+        for row in rows:
+            with self.subTest(row["rule"]):
+                state = merged.join(quorate.MAP.kind, map(from_hex, row["siblings_hex"].split()))
+                written = merged.encode(quorate.MAP.kind, state, dict.fromkeys(row["wanted"].split(), "v"), int(row["now_micros"]))
+                self.assertEqual((sorted(state.in_doubt), written), (row["in_doubt"].split(), from_hex(row["written_hex"])))
+
+    def test_a_conflict_can_be_sent_to_another_process(self) -> None:
+        with self.assertRaises(quorate.MapConflictError) as caught:
+            decode(quorate.MAP, b"k", [from_hex("08021807"), from_hex("080212080a017810011a0176")], b"seen")
+        copy = pickle.loads(pickle.dumps(caught.exception))
+        self.assertEqual((copy.reason, copy.siblings, copy.context), ("CONFLICT", [{}, {"x": "v"}], b"seen"))
