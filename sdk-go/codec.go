@@ -17,7 +17,8 @@ type Codec[T any] struct {
 	// Decode returns the value of stored bytes.
 	Decode func([]byte) (T, error)
 	// Resolve makes one value of two or more siblings. If it is nil, getting a key with siblings fails
-	// with [ReasonConflict].
+	// with [ReasonConflict]. It must have no side effects: to tell it from [Latest], an update of JSON may
+	// also call it with a sibling and the zero value.
 	Resolve func(oldestFirst []T) T
 	// DropUnknown makes a change store just what Encode returns. Otherwise, if the bytes are JSON,
 	// [Bucket.Update] keeps the members and digits that Decode and Encode would lose, and so does a put in

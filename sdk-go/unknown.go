@@ -33,7 +33,8 @@ func (c Codec[T]) withUnknown(encoded []byte, replaced [][]byte) ([]byte, error)
 	for i, stored := range slices.Backward(replaced) {
 		known, err := c.known(stored)
 		if err != nil {
-			return nil, err
+			// The change has mended a value that the codec refuses to write, so only the new one shows what the codec knows.
+			known = encoded
 		}
 		if bytes.Equal(known, stored) {
 			continue
@@ -156,9 +157,13 @@ func (r restorer) restore(changed *jsonTree, versions []jsonVersion[*jsonTree], 
 // since that was replaced on purpose.
 func isDistorted(stored, known *jsonTree) bool {
 	if stored.kind == '0' && known.kind == '0' {
+		bits := 32
+		if !strings.ContainsAny(stored.text+known.text, ".eE") {
+			bits = 64 // 32 bits do not tell two close times apart.
+		}
 		// A number that is out of range becomes an infinity.
-		first, _ := strconv.ParseFloat(stored.text, 32)
-		second, _ := strconv.ParseFloat(known.text, 32)
+		first, _ := strconv.ParseFloat(stored.text, bits)
+		second, _ := strconv.ParseFloat(known.text, bits)
 		return first == second
 	}
 	return stored.kind != 'n' && stored.kind != known.kind
@@ -174,7 +179,7 @@ func (r restorer) restoreMembers(changed *jsonTree, objects []jsonVersion[*jsonT
 			if v.known.members[name] != nil || changed.members[name] != nil || restored.members[name] != nil {
 				continue
 			}
-			if own, ok := r.ownSpelling(name, v); ok {
+			if own, ok := r.ownSpelling(name, v, changed); ok {
 				storedNames[own] = cmp.Or(storedNames[own], name)
 			} else {
 				restored.set(name, v.stored.members[name])
@@ -200,8 +205,8 @@ func (r restorer) restoreMembers(changed *jsonTree, objects []jsonVersion[*jsonT
 }
 
 // ownSpelling returns the name under which the codec writes a stored member, if that differs in case.
-func (r restorer) ownSpelling(name string, object jsonVersion[*jsonTree]) (string, bool) {
-	for _, own := range object.known.names {
+func (r restorer) ownSpelling(name string, object jsonVersion[*jsonTree], changed *jsonTree) (string, bool) {
+	for _, own := range slices.Concat(object.known.names, changed.names) {
 		if r.foldsNames && strings.EqualFold(own, name) && object.stored.members[own] == nil {
 			return own, true
 		}

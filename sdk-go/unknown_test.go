@@ -3,6 +3,7 @@ package quorate
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -92,6 +93,33 @@ func TestAMemberKeepsTheCaseOfItsStoredName(t *testing.T) {
 	written, err := replaceJSON(t, JSON[person](nil), moved, `{"name":"Ada","address":{"city":"Oslo","zip":"0150"}}`)
 	noError(t, err)
 	expectEqual(t, written, `{"address":{"zip":"0150","city":"Rome"}}`)
+}
+
+func TestAMemberThatWasLeftOutAsEmptyKeepsItsStoredName(t *testing.T) {
+	written, err := replaceJSON(t, JSON[person](nil), person{Name: "Ada"}, `{"name":"","address":{"city":""}}`)
+	noError(t, err)
+	expectEqual(t, written, `{"name":"Ada","address":{"city":""}}`)
+}
+
+func TestAChangeMayCompleteAValueThatTheCodecRefusesToWrite(t *testing.T) {
+	type address struct {
+		City   string
+		Street string `json:",omitempty"`
+	}
+	codec := JSON[address](nil)
+	codec.Encode = func(value address) ([]byte, error) {
+		if value.City == "" {
+			return nil, errors.New("no city")
+		}
+		return json.Marshal(value)
+	}
+	written, err := replaceJSON(t, codec, address{City: "Rome"}, `{"zip":150}`)
+	noError(t, err)
+	expectEqual(t, written, `{"zip":150,"City":"Rome"}`)
+	_, err = replaceJSON(t, codec, address{City: "Rome"}, `{"Street":"A"}`)
+	if err == nil || !strings.Contains(err.Error(), "would change the value") {
+		t.Errorf("got %v, want a refusal", err)
+	}
 }
 
 func TestAnUnknownMemberMustNotUndoAChange(t *testing.T) {

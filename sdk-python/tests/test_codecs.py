@@ -46,6 +46,14 @@ class JsonTest(unittest.TestCase):
         self.assertEqual(encode(quorate.JSON, b"k", {"a": 1}, [b'{"a":']), b'{"a":1}')
         self.assertEqual(encode(quorate.JSON, b"k", {"a": 1, "b": 1.5}, [b'{"a":NaN,"b":1.50}']), b'{"a":1,"b":1.50}')
 
+    def test_a_change_may_complete_a_value_that_the_codec_refuses_to_write(self) -> None:
+        def with_city(value: dict[str, str]) -> bytes:
+            return quorate.JSON.encode({"city": value["city"]} | {name: value[name] for name in value.keys() & {"street"}})
+
+        codec = quorate.Codec(with_city, json.loads)
+        self.assertEqual(encode(codec, b"k", {"city": "Rome"}, [b'{"zip":150}']), b'{"zip":150,"city":"Rome"}')
+        self.assertRaisesRegex(quorate.QuorateError, "would change the value", encode, codec, b"k", {"city": "Rome"}, [b'{"street":"A"}'])
+
     def test_a_byte_order_mark_and_half_a_character_hide_nothing(self) -> None:
         codec = quorate.Codec(quorate.JSON.encode, lambda stored: {"a": json.loads(stored)["a"]})
         self.assertEqual(encode(codec, b"k", {"a": 2}, [b'\xef\xbb\xbf {"a":1,"x":"\\ud800"}']), b'{"x":"\\ud800","a":2}')

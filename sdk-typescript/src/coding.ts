@@ -129,7 +129,7 @@ export function keepUnknown<T>(
   if (codec.dropUnknown || !mayBeJson(encoded)) return encoded;
   try {
     const siblings = (codec.resolve === latest ? replaced.slice(-1) : replaced.toReversed())
-      .map((stored) => ({ stored, known: knownOf(codec, stored) }))
+      .map((stored) => ({ stored, known: knownOf(codec, stored, encoded) }))
       .filter(({ stored, known }) => Buffer.compare(stored, known) !== 0);
     const restored = siblings.length > 0 ? restoreUnknown(encoded, siblings) : encoded;
     if (restored === encoded || isPlainJson(codec)) return restored;
@@ -153,7 +153,7 @@ function isPlainJson<T>(codec: Codec<T>): boolean {
 }
 
 /** Returns what decoding and encoding make of a stored value, or that value itself if there is nothing to keep. */
-function knownOf<T>(codec: Codec<T>, stored: Uint8Array): Uint8Array {
+function knownOf<T>(codec: Codec<T>, stored: Uint8Array, encoded: Uint8Array): Uint8Array {
   if (!mayBeJson(stored)) return stored;
   let value: T;
   try {
@@ -168,7 +168,13 @@ function knownOf<T>(codec: Codec<T>, stored: Uint8Array): Uint8Array {
     return stored;
   }
   // What was just parsed needs no check for values that JSON would lose, which takes most of the time of an encoding.
-  return isPlainJson(codec) ? Buffer.from(JSON.stringify(value)) : Buffer.from(codec.encode(value));
+  if (isPlainJson(codec)) return Buffer.from(JSON.stringify(value));
+  try {
+    return Buffer.from(codec.encode(value));
+  } catch {
+    // The change has mended a value that the codec refuses to write, so only the new one shows what the codec knows.
+    return encoded;
+  }
 }
 
 /** The key stays out of the message, since it may be a secret such as a session id. */

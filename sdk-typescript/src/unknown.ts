@@ -64,7 +64,10 @@ function restore(changed: unknown, all: readonly Version[], path: string): unkno
 /** A number that differs by more than rounding, such as the version of a schema, was replaced on purpose. */
 function isDistorted({ stored, known }: Version): boolean {
   if (isRawNumber(stored) && isRawNumber(known)) {
-    return Math.fround(Number(stored.rawJSON)) === Math.fround(Number(known.rawJSON));
+    const [before, after] = [Number(stored.rawJSON), Number(known.rawJSON)];
+    // 32 bits do not tell two close times apart.
+    const areIntegers = !/[.eE]/.test(stored.rawJSON + known.rawJSON);
+    return areIntegers ? before === after : Math.fround(before) === Math.fround(after);
   }
   return stored !== null && jsonKind(stored) !== jsonKind(known);
 }

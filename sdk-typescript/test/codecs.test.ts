@@ -90,6 +90,15 @@ void test('an unknown member must not undo a change', () => {
   assert.equal(replace(codec, '{"town":', {}), '{}');
 });
 
+void test('a change may complete a value that the codec refuses to write', () => {
+  const codec: Codec<{ city?: string; street?: string }> = {
+    ...json(),
+    encode: ({ city, street }) => json().encode({ city: city!.trim(), street }),
+  };
+  assert.equal(replace(codec, '{"zip":150}', { city: 'Rome' }), '{"zip":150,"city":"Rome"}');
+  assert.throws(() => replace(codec, '{"street":"A"}', { city: 'Rome' }), /would change the value/);
+});
+
 void test('a counter beyond 2^53 is not rounded', () => {
   assert.throws(() => counter.view(new Map([['a', '9007199254740993']])), /cannot hold/);
   assert.throws(() => counter.entries(2 ** 53, new Map(), 'a'), /cannot hold/);

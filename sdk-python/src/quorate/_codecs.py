@@ -174,7 +174,7 @@ def keep_unknown[T](codec: Codec[T], key: bytes, encoded: bytes, replaced: Seque
         return encoded
     try:
         newest_first = replaced[-1:] if codec.resolve is latest else replaced[::-1]
-        siblings = [(stored, known) for stored in newest_first if (known := _known(codec, stored)) != stored]
+        siblings = [(stored, known) for stored in newest_first if (known := _known(codec, stored, encoded)) != stored]
         restored = unknown.restore(encoded, siblings) if siblings else encoded
         if restored is not encoded and not _is_plain_json(codec):
             reread = codec.encode(codec.decode(restored))
@@ -191,7 +191,7 @@ def _is_plain_json[T](codec: Codec[T]) -> bool:
     return codec.decode is _from_json and codec.encode is _to_json
 
 
-def _known[T](codec: Codec[T], stored: bytes) -> bytes:
+def _known[T](codec: Codec[T], stored: bytes, encoded: bytes) -> bytes:
     """Returns what decoding and encoding make of a stored value, or that value itself if there is nothing to keep."""
     if not unknown.may_be_json(stored):
         return stored
@@ -204,7 +204,10 @@ def _known[T](codec: Codec[T], stored: bytes) -> bytes:
         value = codec.decode(stored)
     except Exception:  # The new value cannot stem from this one, so a transaction replaces it on purpose.
         return stored
-    return _to_bytes(codec.encode(value))
+    try:
+        return _to_bytes(codec.encode(value))
+    except Exception:  # The change has mended a value that the codec refuses to write, so only the new one shows what the codec knows.
+        return encoded
 
 
 def decode[T](codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes], context: bytes = b"", *, is_set: bool = False) -> T:

@@ -76,6 +76,8 @@ def _restore(changed: _Json, versions: list[_Version], path: str) -> _Json:
 def _is_distorted(stored: _Json, known: _Json) -> bool:
     """A number that differs by more than rounding, such as the version of a schema, was replaced on purpose."""
     if isinstance(stored, _Number) and isinstance(known, _Number):
+        if all(number.text.lstrip("-").isdigit() for number in (stored, known)):  # 32 bits do not tell two close times apart.
+            return float(stored.text) == float(known.text)
         return _float32(stored) == _float32(known)
     return stored is not None and type(stored) is not type(known)
 

@@ -2,6 +2,7 @@ package dev.quorate.sdk;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The siblings of a map cannot be merged, because one may have removed names of another and forgotten that. The reason is {@code CONFLICT}. Resolve it with
@@ -14,9 +15,10 @@ public final class MapConflictException extends QuorateException {
     private final List<Map<String, String>> siblings;
 
     private final int inDoubt;
+    private final String key;
     private final byte[] context;
 
-    MapConflictException(List<Map<String, String>> siblings, int inDoubt, Context context) {
+    MapConflictException(List<Map<String, String>> siblings, int inDoubt, String key, Context context) {
         super(
                 Reason.CONFLICT,
                 "one of " + siblings.size() + " siblings has forgotten its oldest removals, and may have removed "
@@ -29,12 +31,19 @@ public final class MapConflictException extends QuorateException {
                 null);
         this.siblings = siblings.stream().map(Map::copyOf).toList();
         this.inDoubt = inDoubt;
+        this.key = key;
         this.context = context.toBytes();
     }
 
-    /** A resolver does not know the context of its siblings. */
-    MapConflictException withContext(Context seen) {
-        return new MapConflictException(siblings, inDoubt, seen);
+    /** A resolver does not know the key and the context of its siblings. */
+    MapConflictException of(String readKey, Context seen) {
+        return new MapConflictException(siblings, inDoubt, readKey, seen);
+    }
+
+    /** The key with the conflict, decoded as UTF-8. */
+    @Override
+    public Optional<String> key() {
+        return Optional.of(key);
     }
 
     /** The map of each sibling, oldest first. The items of a set are names with empty values. */

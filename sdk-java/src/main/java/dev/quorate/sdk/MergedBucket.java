@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one bucket, whose values are sets, maps or counters. Change them with {@code update}; a read fails with a {@link MapConflictException} if a removed name might return. Each value that a method returns or
- * passes on is a new one, and may be modified. Thread-safe.
+ * The keys of one bucket, whose values are sets, maps or counters. Change them with {@code update}; a read fails with a {@link MapConflictException} if a
+ * removed name might return. Each value that a method returns or passes on is a new one, and may be modified. Thread-safe.
  *
  * <pre>{@code
  * MergedBucket<Map<String, String>> settings = client.bucket("settings", MergedType.map());
@@ -52,7 +52,7 @@ public final class MergedBucket<T> {
         int inDoubt = MergedValues.inDoubt(siblings).size();
         if (inDoubt > 0) {
             throw new MapConflictException(
-                    siblings.stream().map(MergedValues::live).toList(), inDoubt, Context.EMPTY);
+                    siblings.stream().map(MergedValues::live).toList(), inDoubt, "", Context.EMPTY);
         }
         return MergedValues.join(siblings);
     }

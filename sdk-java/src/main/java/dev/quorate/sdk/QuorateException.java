@@ -242,7 +242,7 @@ public sealed class QuorateException extends RuntimeException
         return transaction.failed();
     }
 
-    /** The key of the action that has made a transaction or an atomic read fail, decoded as UTF-8. It is empty if no action is the cause, and for other calls. */
+    /** The key of the action that has made a transaction or an atomic read fail, decoded as UTF-8. It is empty if no action is the cause, and for other calls except with a {@link MapConflictException}. */
     public Optional<String> key() {
         return Optional.ofNullable(transaction.key());
     }

@@ -66,7 +66,10 @@ final class UnknownMembers {
     /** A number that differs by more than rounding, such as the version of a schema, was replaced on purpose. */
     private static boolean isDistorted(JsonTree stored, JsonTree known) {
         if (stored.kind() == Kind.NUMBER && known.kind() == Kind.NUMBER) {
-            return Float.parseFloat(stored.text()) == Float.parseFloat(known.text());
+            // 32 bits do not tell two close times apart.
+            return (stored.text() + known.text()).matches("[-0-9]+")
+                    ? Double.parseDouble(stored.text()) == Double.parseDouble(known.text())
+                    : Float.parseFloat(stored.text()) == Float.parseFloat(known.text());
         }
         return stored.kind() != Kind.NULL && stored.kind() != known.kind();
     }

@@ -52,7 +52,14 @@ record ValueShape<T>(
         List<UnknownMembers.Version<byte[]>> newestFirst = new ArrayList<>();
         for (ByteString sibling : basis) {
             byte[] stored = sibling.toByteArray();
-            byte[] known = known(stored);
+            byte[] known;
+            try {
+                known = known(stored);
+            } catch (QuorateException unwritable) {
+                // The change has mended a value that the codec refuses to write, so only the new one shows what the
+                // codec knows.
+                known = encoded;
+            }
             if (!Arrays.equals(stored, known)) {
                 newestFirst.add(0, new UnknownMembers.Version<>(stored, known));
             }

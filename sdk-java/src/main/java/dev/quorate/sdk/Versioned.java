@@ -375,7 +375,7 @@ public final class Versioned<T> {
         try {
             return shape.resolve(shape.resolver(), valuesOldestFirst());
         } catch (MapConflictException conflict) {
-            throw conflict.withContext(context);
+            throw conflict.of(key.toStringUtf8(), context);
         }
     }
 

@@ -146,6 +146,25 @@ class JsonCodecTest {
                 .hasMessageContainingAll("would change the value", "droppingUnknown");
     }
 
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Letter(String city, String street) {
+        @Override
+        public String city() {
+            return city.strip();
+        }
+    }
+
+    @Test
+    void aChangeMayCompleteAValueThatTheCodecRefusesToWrite() {
+        ValueShape<Letter> letters = new ValueShape<>("default", Codec.json(Letter.class), null);
+        Letter toRome = new Letter("Rome", null);
+
+        assertThat(Codec.utf8().decode(letters.encode(toRome, List.of(ByteString.copyFromUtf8("{\"zip\":150}")))))
+                .isEqualTo("{\"zip\":150,\"city\":\"Rome\"}");
+        assertThatThrownBy(() -> letters.encode(toRome, List.of(ByteString.copyFromUtf8("{\"street\":\"A\"}"))))
+                .hasMessageContaining("would change the value");
+    }
+
     @Test
     void aPutOfWhatWasReadKeepsUnknownMembersAndAPlainPutReplacesThem() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);

@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.proto.kv.v1.MergedValue;
 import java.io.IOException;
@@ -91,6 +92,22 @@ class MergedValuesLawTest {
             }
         }
         assertThat(conflicts).isPositive();
+    }
+
+    @Test
+    void aConflictAmongManyKeysNamesItsKey() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1);
+                QuorateClient client = cluster.client()) {
+            Bucket<byte[]> bytes = client.bucket("default");
+            Versioned<byte[]> absent = bytes.get("k");
+            bytes.put("k", absent.with(HexFormat.of().parseHex("08021807")));
+            bytes.put("k", absent.with(HexFormat.of().parseHex("080212080a017810011a0176")));
+
+            assertThatThrownBy(() -> client.bucket("default", MergedType.map()).multiGet(List.of("other", "k")))
+                    .isInstanceOfSatisfying(
+                            MapConflictException.class,
+                            conflict -> assertThat(conflict.key()).contains("k"));
+        }
     }
 
     @Test
