@@ -87,10 +87,6 @@ final class Intake {
         hasAllInput = true;
     }
 
-    boolean hasAllInput() {
-        return hasAllInput;
-    }
-
     /** Whether no further job will come. */
     boolean hasEnded() {
         return ended;
