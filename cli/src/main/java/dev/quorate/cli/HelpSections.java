@@ -25,7 +25,9 @@ final class HelpSections implements IHelpSectionRenderer {
                     "Read and write keys", List.of("get", "put", "del", "mget", "mput", "incr", "set", "txn", "lock")),
             new Section(
                     "List, follow and load many keys", List.of("query", "index", "scan", "watch", "import", "export")),
-            new Section("Set up buckets and access for applications", List.of("bucket", "user", "cert", "redis")),
+            new Section(
+                    "Set up buckets and access for applications",
+                    List.of("bucket", "user", "cert", "redis", "dynamodb")),
             new Section("Build and resize a cluster", List.of("cluster", "autoscale", "link")),
             new Section("Save and restore data", List.of("backup", "snapshot")),
             new Section("Watch and repair", List.of("top", "ping", "node", "key", "hints", "repair", "rescue")),

@@ -13,6 +13,7 @@ import dev.quorate.cli.connect.Advice;
 import dev.quorate.cli.connect.NetworkThread;
 import dev.quorate.cli.dev.DevGroup;
 import dev.quorate.cli.dev.LocalMachines;
+import dev.quorate.cli.dynamodb.DynamodbCommand;
 import dev.quorate.cli.hints.HintsGroup;
 import dev.quorate.cli.index.IndexGroup;
 import dev.quorate.cli.key.DelCommand;
@@ -135,6 +136,7 @@ public final class Kvctl {
             "user",
             "autoscale",
             "redis",
+            "dynamodb",
             "bench",
             "sim",
             "completion",
@@ -232,6 +234,7 @@ public final class Kvctl {
             case "snapshot" -> SnapshotGroup.class;
             case "autoscale" -> AutoscaleGroup.class;
             case "redis" -> RedisCommand.class;
+            case "dynamodb" -> DynamodbCommand.class;
             case "bench" -> tool("dev.quorate.benchmarks.BenchCommand");
             case "sim" -> tool("dev.quorate.simulation.SimCommand");
             case "completion" -> CompletionCommand.class;

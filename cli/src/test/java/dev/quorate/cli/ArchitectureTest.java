@@ -27,7 +27,7 @@ class ArchitectureTest {
             Set.of("local"),
             Set.of("connect", "program"),
             Set.of("rows", "machines", "cluster", "cert", "hints", "gateway"),
-            Set.of("reconcile", "redis"),
+            Set.of("reconcile", "redis", "dynamodb"),
             Set.of("bulk", "link", "node", "top", "autoscale"),
             Set.of("key", "repair", "user"),
             Set.of("index"),

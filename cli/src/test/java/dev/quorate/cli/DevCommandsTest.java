@@ -90,6 +90,7 @@ class DevCommandsTest {
     @ParameterizedTest
     @CsvSource({
         "--clusters east;west --redis, for a single cluster",
+        "--clusters east;west --dynamodb, --dynamodb is for a single cluster",
         "--max-record 1025KiB, at most 1MiB",
         "--max-record 0, at most 1MiB",
         "--max-record 1MB, at most 1MiB",
@@ -104,7 +105,8 @@ class DevCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--redis, 1MiB", "--max-record 256KiB, 256KiB", "--redis --max-record 20000, 20000B"})
+    @CsvSource({"--redis, 1MiB", "--dynamodb, 1MiB", "--max-record 256KiB, 256KiB", "--redis --max-record 20000, 20000B"
+    })
     void theSizeOfRecordsAlsoHoldsAtNodesThatJoin(String options, String setting) throws IOException {
         upWithNodesThatEnd((options + " --nodes 1").split(" "));
         ClusterFolder files = new ClusterFolder(folder.resolve(".quorate/dev"));

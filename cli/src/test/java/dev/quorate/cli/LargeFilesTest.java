@@ -26,6 +26,7 @@ class LargeFilesTest {
         "large, bucket create carts --dictionary large",
         "large, cluster init --like large",
         "large, redis --bucket web --password-file large",
+        "large, dynamodb --credentials-file large",
         "large, import --from rediss://127.0.0.1:1 --from-ca large",
         "manifest-files.json, import .",
         "backup.json, backup verify .",

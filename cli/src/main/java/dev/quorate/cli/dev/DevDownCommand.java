@@ -2,6 +2,7 @@ package dev.quorate.cli.dev;
 
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.GatewayKind;
 import dev.quorate.cli.terminal.Confirmation;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -77,8 +78,8 @@ public final class DevDownCommand extends DevCommand {
             if (LocalAutoscaler.stop(folder)) {
                 say(prefix + "autoscaler stopped");
             }
-            if (LocalGateway.stop(folder)) {
-                say(prefix + "gateway stopped");
+            for (GatewayKind kind : LocalGateway.stopAll(folder)) {
+                say(prefix + kind.title() + " gateway stopped");
             }
             ClusterFile file = folder.read().orElseThrow();
             long running = file.nodes().stream().filter(ClusterFile.Node::alive).count();

@@ -6,6 +6,7 @@ import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.GatewayKind;
 import dev.quorate.cli.program.Invocation;
 import dev.quorate.cli.program.Supervisor;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,6 +41,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  kvctl dev run --bucket carts:set --bucket names:linearizable -- pytest",
+            "  kvctl dev run --dynamodb -- npm test",
             "  kvctl dev run --nodes 3 --bucket prices:latest,changes=1h -- go test ./..."
         })
 final class DevRunCommand extends KvctlCommand {
@@ -75,8 +78,16 @@ final class DevRunCommand extends KvctlCommand {
             description = "Time limit for the nodes to become ready. Default: ${DEFAULT-VALUE}.")
     private Duration patience;
 
+    @Option(
+            names = "--dynamodb",
+            description = "Also run 'kvctl dynamodb'. The command gets its URL in AWS_ENDPOINT_URL_DYNAMODB, and dummy"
+                    + " credentials in place of yours. It makes 1MiB the default of --max-record.")
+    private boolean dynamodb;
+
     @Mixin
     private MaxRecordOption maxRecord;
+
+    private @Nullable String dynamodbUrl;
 
     private int commandStatus;
 
@@ -91,7 +102,8 @@ final class DevRunCommand extends KvctlCommand {
         List<Bucket> wanted = BucketSpec.parseAll(buckets).stream()
                 .filter(bucket -> !bucket.getName().equals("default"))
                 .toList();
-        NodeConfiguration configuration = NodeConfiguration.single(List.of()).withMaxRecord(maxRecord.bytes());
+        NodeConfiguration configuration = NodeConfiguration.single(List.of())
+                .withMaxRecord(dynamodb ? MaxRecordOption.forGateways(maxRecord.bytes()) : maxRecord.bytes());
         Path launcher = DevCommand.launcher(terminal());
         try (Supervisor supervisor = new Supervisor(terminal(), GRACE)) {
             ClusterFolder folder = new ClusterFolder(temporaryFolder());
@@ -148,6 +160,14 @@ final class DevRunCommand extends KvctlCommand {
                 Retries.within(patience, () -> Levels.raise(admin));
             }
             RingBuckets.create(connect, wanted, patience);
+            if (dynamodb) {
+                dynamodbUrl = LocalGateway.temporary(
+                                folder,
+                                GatewayKind.DYNAMODB,
+                                launcher.resolveSibling("kvctl").toAbsolutePath(),
+                                supervisor::guardAlso)
+                        .start(cluster.file(), options().timeout(), patience);
+            }
         } catch (CommandFailure failure) {
             // The usual next steps are about a cluster that stays.
             throw new CommandFailure(
@@ -168,6 +188,9 @@ final class DevRunCommand extends KvctlCommand {
                 folder.read().orElseThrow().nodes().stream()
                         .map(ClusterFile.Node::clientAddress)
                         .collect(Collectors.joining(",")));
+        if (dynamodbUrl != null) {
+            new GatewayAccess(folder, GatewayKind.DYNAMODB).pointAws(variables, dynamodbUrl);
+        }
         return builder;
     }
 
@@ -175,7 +198,7 @@ final class DevRunCommand extends KvctlCommand {
     private void delete(ClusterFolder folder, Path launcher) throws InterruptedException {
         try {
             LocalAutoscaler.stop(folder);
-            LocalGateway.stop(folder);
+            LocalGateway.stopAll(folder);
             ClusterFile file = folder.read().orElse(null);
             if (file != null) {
                 LocalCluster.existing(folder, file, launcher, this::say).killAll();

@@ -93,7 +93,7 @@ public final class DevStatusCommand extends DevCommand {
                         .map(process -> "the autoscaler runs as process " + process.pid() + "; its log: "
                                 + folder.autoscalerLog())
                         .orElse("the autoscaler does not run; start it with: kvctl dev up")));
-        LocalGateway.describe(folder).ifPresent(this::say);
+        LocalGateway.describe(folder).forEach(this::say);
         for (ClusterFile.Node node : cluster.file().nodes()) {
             cluster.faultsOf(node).words().forEach(fault -> say(node.id() + " has " + fault));
         }

@@ -15,19 +15,21 @@ import dev.quorate.cli.connect.Levels;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.GatewayKind;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.local.RunningClusters;
 import dev.quorate.cli.snapshot.SnapshotParts;
-import dev.quorate.cli.terminal.ByteSize;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.AutoscaleSettings;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
+import dev.quorate.proto.admin.v1.User;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +56,7 @@ import picocli.CommandLine.Option;
             "  kvctl dev up --max-record 1MiB",
             "  kvctl dev up --secure",
             "  kvctl dev up --redis",
+            "  kvctl dev up --dynamodb",
             "  kvctl dev up --from-snapshot /backup/friday --dir /tmp/friday",
             "  kvctl dev up --autoscale --max-nodes 6 --capacity 1000",
             "  kvctl dev up --nodes 5 --dir /tmp/five --port 9400",
@@ -132,6 +135,12 @@ public final class DevUpCommand extends DevCommand {
                             + " redis and redis-1 as databases 0 and 1. It makes 1MiB the default of --max-record.")
     private boolean redis;
 
+    @Option(
+            names = "--dynamodb",
+            description =
+                    "Also run 'kvctl dynamodb' on port 8000 or the next free one. It makes 1MiB the default of --max-record.")
+    private boolean dynamodb;
+
     @Mixin
     private MaxRecordOption maxRecord;
 
@@ -158,8 +167,8 @@ public final class DevUpCommand extends DevCommand {
         checkNames();
         checkScaling();
         require(
-                !redis || (names.isEmpty() && linked().isEmpty()),
-                "--redis is for a single cluster, not for linked ones");
+                !(redis || dynamodb) || (names.isEmpty() && linked().isEmpty()),
+                (redis ? "--redis" : "--dynamodb") + " is for a single cluster, not for linked ones");
         SnapshotParts parts = readSnapshot();
         warnOfIgnoredVariables();
         if (names.isEmpty() && options().cluster().isPresent()) {
@@ -252,9 +261,7 @@ public final class DevUpCommand extends DevCommand {
 
     private void upSingle() throws Exception {
         boolean isNew = !top().holdsCluster();
-        // Sessions and cached pages of Redis libraries often exceed the default.
-        Optional<Integer> limit =
-                redis ? maxRecordBytes.or(() -> Optional.of(ByteSize.MAX_RECORD_BYTES)) : maxRecordBytes;
+        Optional<Integer> limit = redis || dynamodb ? MaxRecordOption.forGateways(maxRecordBytes) : maxRecordBytes;
         LocalCluster cluster =
                 start(top(), () -> NodeConfiguration.single(buckets).withMaxRecord(limit));
         if (autoscale || !scaling.isEmpty()) {
@@ -266,32 +273,51 @@ public final class DevUpCommand extends DevCommand {
             say("the autoscaler runs as process " + process.pid() + "; see 'kvctl autoscale status', and its log "
                     + top().autoscalerLog());
         }
-        String next = snapshot.places.isEmpty() ? "kvctl put hello world" : "kvctl bucket ls";
-        if (redis || Files.exists(top().gateway())) {
-            next = "redis-cli -u " + startGateway(cluster, isNew) + " set hello world";
+        List<String> next = new ArrayList<>();
+        for (GatewayKind kind : GatewayKind.values()) {
+            if ((kind == GatewayKind.REDIS ? redis : dynamodb) || Files.exists(kind.file(top()))) {
+                next.add(startGateway(kind, cluster, isNew));
+            }
+        }
+        if (next.isEmpty()) {
+            next.add(snapshot.places.isEmpty() ? "kvctl put hello world" : "kvctl bucket ls");
         }
         if (options().json()) {
             printJson(json(cluster));
         }
-        say("next: " + next);
+        next.forEach(command -> say("next: " + command));
         if (cluster.file().proxy().isPresent()) {
             say("to cut a connection: kvctl dev partition 1 2; to restore it: kvctl dev heal");
         }
     }
 
-    /** @param isNew whether its level was just raised, which some nodes may not know yet */
-    private String startGateway(LocalCluster cluster, boolean isNew) throws IOException, InterruptedException {
+    /**
+     * Returns a first command for its clients.
+     *
+     * @param isNew whether its level was just raised, which some nodes may not know yet
+     */
+    private String startGateway(GatewayKind kind, LocalCluster cluster, boolean isNew)
+            throws IOException, InterruptedException {
+        GatewayAccess access = new GatewayAccess(top(), kind);
         List<Bucket> missing;
         try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
-            missing = RingBuckets.missing(admin.topology(), LocalGateway.buckets());
+            missing = RingBuckets.missing(admin.topology(), access.buckets());
+            if (access.lacksToken()) {
+                LocalSecurity.addUser(
+                        User.newBuilder().setName("dev-" + kind.command()).setAdmin(true),
+                        kind.token(top()),
+                        admin,
+                        patience);
+            }
         }
         RingBuckets.create(() -> admin(cluster, cluster.file().nodes()), missing, isNew ? patience : Duration.ZERO);
-        String url = new LocalGateway(top(), launcher().resolveSibling("kvctl").toAbsolutePath(), this::say)
+        String url = new LocalGateway(
+                        top(), kind, launcher().resolveSibling("kvctl").toAbsolutePath(), this::say)
                 .start(cluster.file(), options().timeout(), patience);
         if (!options().json()) {
-            printLine("Redis clients use " + url);
+            printLine(kind.title() + " clients use " + url);
         }
-        return url;
+        return access.example(url);
     }
 
     private void checkScaling() {

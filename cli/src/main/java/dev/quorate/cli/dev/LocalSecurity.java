@@ -53,13 +53,6 @@ final class LocalSecurity {
     /** Returns when all nodes know the user. */
     static void close(ClusterFolder folder, AdminConnection admin, Duration patience)
             throws IOException, InterruptedException {
-        NewToken token = NewToken.draw();
-        PutUserRequest user = PutUserRequest.newBuilder()
-                .setUser(User.newBuilder()
-                        .setName(USER)
-                        .addRights(Right.newBuilder().setBucket("*").setWrite(true))
-                        .addTokens(TokenHash.newBuilder().setNumber(1).setSha256(token.sha256())))
-                .build();
         Retries.within(patience, () -> {
             admin.change(node -> node.security().secureCluster(SecureClusterRequest.getDefaultInstance()));
             if (admin.call(Stubs::listUsers).getUsersList().stream()
@@ -69,16 +62,31 @@ final class LocalSecurity {
                                 .setName("anonymous")
                                 .build()));
             }
-            long version = admin.change(node -> node.users().putUser(user)).getRingVersion();
+        });
+        User.Builder user = User.newBuilder()
+                .setName(USER)
+                .addRights(Right.newBuilder().setBucket("*").setWrite(true));
+        addUser(user, folder.token(), admin, patience);
+    }
+
+    /** Gives the user a new token, and writes it into the file when all nodes know it. */
+    static void addUser(User.Builder user, Path tokenFile, AdminConnection admin, Duration patience)
+            throws IOException, InterruptedException {
+        NewToken token = NewToken.draw();
+        PutUserRequest request = PutUserRequest.newBuilder()
+                .setUser(user.addTokens(TokenHash.newBuilder().setNumber(1).setSha256(token.sha256())))
+                .build();
+        Retries.within(patience, () -> {
+            long version = admin.change(node -> node.users().putUser(request)).getRingVersion();
             for (Topology.Node node : admin.topology().getNodesList()) {
                 if (admin.callAt(node.getAdminAddress(), Stubs::listUsers).getRingVersion() < version) {
                     throw new CommandFailure(
                             ExitCode.DEADLINE,
-                            node.getId() + " does not know the user " + USER,
+                            node.getId() + " does not know the user " + user.getName(),
                             "run 'kvctl dev up' again");
                 }
             }
         });
-        DurableFiles.replace(folder.token(), token.text() + "\n");
+        DurableFiles.replace(tokenFile, token.text() + "\n");
     }
 }

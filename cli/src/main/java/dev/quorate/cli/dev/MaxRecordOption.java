@@ -29,4 +29,9 @@ final class MaxRecordOption {
                                 "--max-record must be a size of at most 1MiB, such as 256KiB, not '" + text + "'"))
                         .intValue());
     }
+
+    /** The sessions and cached pages of Redis libraries, and the items of DynamoDB, often exceed the default. */
+    static Optional<Integer> forGateways(Optional<Integer> chosen) {
+        return chosen.or(() -> Optional.of(ByteSize.MAX_RECORD_BYTES));
+    }
 }

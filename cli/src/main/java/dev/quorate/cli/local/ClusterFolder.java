@@ -257,20 +257,6 @@ public final class ClusterFolder {
         return root.resolve("autoscaler.log");
     }
 
-    /** Of the gateway for Redis clients; see {@link CompanionFile}. */
-    public Path gateway() {
-        return root.resolve("redis.json");
-    }
-
-    /** For the clients of that gateway, in a cluster that needs tokens. */
-    public Path gatewayPassword() {
-        return root.resolve("redis.password");
-    }
-
-    public Path gatewayLog() {
-        return root.resolve("redis.log");
-    }
-
     public boolean holdsCluster() {
         return Files.exists(clusterFile());
     }
@@ -522,6 +508,11 @@ public final class ClusterFolder {
 
     /** Deletes the files that belong to no node, and the folder if it is empty then. */
     public void wipeRest() throws IOException {
+        for (GatewayKind kind : GatewayKind.values()) {
+            for (Path file : kind.files(this)) {
+                delete(file);
+            }
+        }
         for (Path file : List.of(
                 faults(),
                 faultsInForce(),
@@ -530,9 +521,6 @@ public final class ClusterFolder {
                 proxyLog(),
                 autoscaler(),
                 autoscalerLog(),
-                gateway(),
-                gatewayLog(),
-                gatewayPassword(),
                 linkedFile(),
                 token(),
                 publicAuthority(),

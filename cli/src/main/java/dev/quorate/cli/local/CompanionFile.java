@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of kvctl that runs beside the nodes of a local cluster: its autoscaler, or its gateway for Redis clients. The file stays when the cluster stops,
+ * A command of kvctl that runs beside the nodes of a local cluster: its autoscaler, or one of its gateways. The file stays when the cluster stops,
  * so that {@code dev up} starts the command again.
  *
  * @param options those of the command that may differ from one start to the next
@@ -28,9 +28,9 @@ public record CompanionFile(
         return read(folder, folder.autoscaler(), "kvctl autoscale run");
     }
 
-    /** Empty if the cluster has no gateway. */
-    public static Optional<CompanionFile> ofGateway(ClusterFolder folder) {
-        return read(folder, folder.gateway(), "kvctl redis");
+    /** Empty if the cluster has no such gateway. */
+    public static Optional<CompanionFile> ofGateway(ClusterFolder folder, GatewayKind kind) {
+        return read(folder, kind.file(folder), "kvctl " + kind.command());
     }
 
     private static Optional<CompanionFile> read(ClusterFolder folder, Path file, String command) {

@@ -8,6 +8,7 @@ import dev.quorate.cli.StartsProcesses;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.CompanionFile;
+import dev.quorate.cli.local.GatewayKind;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
@@ -33,16 +34,16 @@ class LocalGatewayTest {
 
         assertThat(failure.text()).contains("wrong type of bucket");
         assertThat(failure.nextStep()).contains("kvctl dev up --redis");
-        assertThat(folder.gateway()).doesNotExist();
+        assertThat(GatewayKind.REDIS.file(folder)).doesNotExist();
     }
 
     @Test
     void aKnownGatewayThatFailsStaysAndTheErrorSaysHowToDropIt() throws IOException {
         ClusterFolder folder = new ClusterFolder(temporary);
-        new CompanionFile(List.of(), temporary.toString(), null).write(folder, folder.gateway());
+        new CompanionFile(List.of(), temporary.toString(), null).write(folder, GatewayKind.REDIS.file(folder));
 
-        assertThat(failToStart(folder).nextStep()).contains("delete " + folder.gateway());
-        assertThat(folder.gateway()).exists();
+        assertThat(failToStart(folder).nextStep()).contains("delete " + GatewayKind.REDIS.file(folder));
+        assertThat(GatewayKind.REDIS.file(folder)).exists();
     }
 
     @Test
@@ -69,6 +70,7 @@ class LocalGatewayTest {
         ClusterFile cluster = new ClusterFile("id", 1, List.of(), Optional.empty());
         return catchThrowableOfType(
                 CommandFailure.class,
-                () -> new LocalGateway(folder, launcher, line -> {}).start(cluster, Patience.LIMIT, Patience.LIMIT));
+                () -> new LocalGateway(folder, GatewayKind.REDIS, launcher, line -> {})
+                        .start(cluster, Patience.LIMIT, Patience.LIMIT));
     }
 }
