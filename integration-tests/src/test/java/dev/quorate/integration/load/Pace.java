@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * node, the clients go on slowly, since they would otherwise take all the processor time that the test is waiting for. Pauses grow with the time of the last
  * step, so that the load shrinks on a machine that cannot bear it.
  */
-final class Pace {
+public final class Pace {
     private static final Duration LONGEST_SHORT_PAUSE = Duration.ofMillis(20);
     private static final int SLOW_STEPS_PER_SECOND = 40;
     private static final int SLOW_PAUSE_IN_STEPS = 20;
@@ -22,17 +22,17 @@ final class Pace {
     private int waiting;
     private long burstEndNanos = System.nanoTime();
 
-    Pace(int clients) {
+    public Pace(int clients) {
         longestPause = Duration.ofSeconds(2L * clients).dividedBy(SLOW_STEPS_PER_SECOND);
     }
 
     /** All pauses are short until {@link #relax}. */
-    synchronized void quicken() {
+    public synchronized void quicken() {
         waiting++;
         notifyAll();
     }
 
-    synchronized void relax() {
+    public synchronized void relax() {
         waiting--;
         burst();
     }
@@ -47,7 +47,7 @@ final class Pace {
         notifyAll();
     }
 
-    void pause(Random random, Duration lastStep, BooleanSupplier mayRest) throws InterruptedException {
+    public void pause(Random random, Duration lastStep, BooleanSupplier mayRest) throws InterruptedException {
         double share = random.nextDouble();
         TimeUnit.NANOSECONDS.sleep((long) (share * Math.max(LONGEST_SHORT_PAUSE.toNanos(), lastStep.toNanos())));
         long longestNanos = Math.max(longestPause.toNanos(), SLOW_PAUSE_IN_STEPS * lastStep.toNanos());

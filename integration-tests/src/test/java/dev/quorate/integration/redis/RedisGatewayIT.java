@@ -14,6 +14,7 @@ import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
+import dev.quorate.integration.gateway.GatewayMetrics;
 import dev.quorate.integration.load.Budget;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.Orphans;

@@ -1,20 +1,13 @@
 package dev.quorate.integration.redis;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-
-import dev.quorate.integration.process.Programs;
+import dev.quorate.integration.gateway.OutsideClients;
 import dev.quorate.integration.process.Programs.Ended;
 import dev.quorate.integration.process.ThisRelease;
-import dev.quorate.integration.sdk.ToolCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /** The tests in {@code integration-tests/redis-clients}. {@link RedisPageTest} keeps the manual's table of libraries equal to this list. */
 enum RedisLibrary {
@@ -54,10 +47,6 @@ enum RedisLibrary {
 
     static final Path FOLDER = ThisRelease.CHECKOUT.resolve("integration-tests/redis-clients");
 
-    /** The exit code of {@code run} for a missing tool. */
-    private static final int MISSING = 75;
-
-    private static final Pattern OFFLINE = Pattern.compile("ENOTFOUND|EAI_AGAIN|no such host|NewConnectionError");
     /** Redis's own tests send over 50,000 commands, one at a time. */
     private static final Duration PATIENCE = Duration.ofMinutes(Boolean.getBoolean("redis.full") ? 60 : 20);
 
@@ -93,14 +82,6 @@ enum RedisLibrary {
 
     private static Ended run(Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(FOLDER.resolve("run").toString()));
-        command.addAll(List.of(arguments));
-        Map<String, String> variables = new HashMap<>(environment);
-        variables.put("TOOL_CACHE", ToolCache.root().toAbsolutePath().toString());
-        Ended ended = Programs.run(command, variables, FOLDER, PATIENCE);
-        assumeFalse(ended.exitCode() == MISSING, ended::err);
-        assumeFalse(ended.exitCode() != 0 && OFFLINE.matcher(ended.err()).find(), "the registry cannot be reached");
-        assertThat(ended.exitCode()).as("%s", ended).isZero();
-        return ended;
+        return new OutsideClients(FOLDER, PATIENCE).run(environment, arguments);
     }
 }

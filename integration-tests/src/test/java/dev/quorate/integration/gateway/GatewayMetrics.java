@@ -1,4 +1,4 @@
-package dev.quorate.integration.redis;
+package dev.quorate.integration.gateway;
 
 import static org.awaitility.Awaitility.await;
 
@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** What a gateway serves at the address of {@code --metrics}. */
-record GatewayMetrics(URI url) {
+public record GatewayMetrics(URI url) {
     private static final Pattern REFUSALS = Pattern.compile("refusals_total\\{kind=\"(\\w+)\"} (\\d+)");
 
-    boolean isServing() {
+    public boolean isServing() {
         return passes("/servingz", "serving");
     }
 
-    boolean isReady() {
+    public boolean isReady() {
         return passes("/readyz", "ready");
     }
 
@@ -32,8 +32,8 @@ record GatewayMetrics(URI url) {
     }
 
     /** Of a metric without labels. */
-    long value(String name) {
-        return Long.parseLong(Pattern.compile("(?m)^quorate_redis_" + name + " (\\d+)$")
+    public long value(String name) {
+        return Long.parseLong(Pattern.compile("(?m)^quorate_(?:redis|dynamodb)_" + name + " (\\d+)$")
                 .matcher(text())
                 .results()
                 .findFirst()
@@ -42,7 +42,7 @@ record GatewayMetrics(URI url) {
     }
 
     /** By kind, since the process has started. */
-    Map<String, Long> refusals() {
+    public Map<String, Long> refusals() {
         return REFUSALS.matcher(text())
                 .results()
                 .collect(Collectors.toMap(found -> found.group(1), found -> Long.valueOf(found.group(2))));
