@@ -50,18 +50,20 @@ class LocalGatewayTest {
     void theGatewayOfASecureClusterGetsAPasswordThatOnlyItsOwnerCanRead() throws IOException {
         ClusterFolder folder = new ClusterFolder(temporary);
         Files.createFile(folder.authority());
-        new CompanionFile(List.of(), temporary.toString(), null).write(folder, folder.gateway());
+        new CompanionFile(List.of(), temporary.toString(), null).write(folder, GatewayKind.REDIS.file(folder));
         failToStart(folder);
         JsonObject status = new JsonObject();
         LocalGateway.addTo(status, folder);
 
-        assertThat(CompanionFile.ofGateway(folder).orElseThrow().options())
-                .contains("--password-file=" + folder.gatewayPassword());
-        assertThat(Files.getPosixFilePermissions(folder.gatewayPassword()))
+        assertThat(CompanionFile.ofGateway(folder, GatewayKind.REDIS)
+                        .orElseThrow()
+                        .options())
+                .contains("--password-file=" + GatewayKind.REDIS.secrets(folder));
+        assertThat(Files.getPosixFilePermissions(GatewayKind.REDIS.secrets(folder)))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(status.get("redisUrl").getAsString())
                 .startsWith("redis://default:"
-                        + Files.readString(folder.gatewayPassword()).strip() + "@127.0.0.1:");
+                        + Files.readString(GatewayKind.REDIS.secrets(folder)).strip() + "@127.0.0.1:");
     }
 
     private CommandFailure failToStart(ClusterFolder folder) throws IOException {
