@@ -350,6 +350,39 @@ class BulkWriterTest {
         assertThat(node.values("typed", "k")).containsExactly("7");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"latest", "counter"})
+    void aRestoreLeavesAWriteThatComesAfterItsRead(String type) throws IOException {
+        prepareTyped(type);
+        node.store("typed", "k", "1");
+        kvctl("backup create backup --bucket typed");
+        node.deleteAllKeys();
+        String restore = "backup restore backup --bucket typed";
+        assertThat(kvctl(restore).err()).contains("level 11", "nothing was written", "--no-writers");
+        assertThat(node.writeOptions).isEmpty();
+        node.level = 12;
+        node.beforeWrite = () -> node.store("typed", "k", "7");
+
+        assertThat(kvctl(restore).out()).contains("1 kept with other values");
+
+        assertThat(node.values("typed", "k")).containsExactly("7");
+    }
+
+    @Test
+    void belowLevel12OnlyARestoreUnderANewNameHasNoWriters() throws IOException {
+        prepareTyped("latest");
+        node.store("typed", "k", "v");
+        kvctl("backup create backup --bucket typed");
+        node.deleteAllKeys();
+        node.buckets.remove("typed");
+        String restore = "backup restore backup --bucket typed";
+
+        assertThat(kvctl(restore).exitCode()).isOne();
+        assertThat(node.buckets).doesNotContainKey("typed");
+        assertThat(kvctl(restore + " --as friday").exitCode()).isZero();
+        assertThat(kvctl(restore + " --no-writers").exitCode()).isZero();
+    }
+
     @Test
     void aBackfillWhoseAnswerWasLostCountsAsCopiedAndOverwritingNeedsNone() throws IOException {
         node.level = 12;

@@ -9,6 +9,7 @@ import dev.quorate.cli.bulk.BulkWriter;
 import dev.quorate.cli.bulk.CopyTally;
 import dev.quorate.cli.bulk.ReadBack;
 import dev.quorate.cli.bulk.TornTransactions;
+import dev.quorate.cli.bulk.WritersOption;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Endpoint;
@@ -106,6 +107,9 @@ final class BackupRestoreCommand extends KvctlCommand {
     private boolean allOwners;
 
     @Mixin
+    private WritersOption writers;
+
+    @Mixin
     private CarriedIndexes indexes;
 
     @Mixin
@@ -160,6 +164,8 @@ final class BackupRestoreCommand extends KvctlCommand {
                     this::say);
             List<Piece> pieces = chain.pieces(toWrite(journal));
             Set<String> changed = BackupChain.bucketsOf(pieces.stream().filter(Piece::holdsChanges));
+            targets.forEach((name, target) ->
+                    target.requireSafeBesideWriters(writers, admin.topology(), changed.contains(name)));
             TimedTopology cluster;
             try (RotatingConnection first = connect(endpoints)) {
                 cluster = first.patiently(TimedTopology::of);

@@ -5,6 +5,7 @@ import dev.quorate.cli.bucket.FirstVersions;
 import dev.quorate.cli.bulk.BulkBucket;
 import dev.quorate.cli.bulk.BulkTarget;
 import dev.quorate.cli.bulk.OtherValues;
+import dev.quorate.cli.bulk.WritersOption;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.RotatingConnection;
@@ -77,7 +78,22 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
                 .setN(bucket.getN())
                 .setW(bucket.getSettings().getW())
                 .build();
-        return BulkTarget.ofRestore(cluster, new BulkBucket(quorums), changed ? OtherValues.MIRROR : OtherValues.KEEP);
+        return BulkTarget.ofRestore(cluster, new BulkBucket(quorums), policy(changed));
+    }
+
+    private static OtherValues policy(boolean changed) {
+        return changed ? OtherValues.MIRROR : OtherValues.KEEP;
+    }
+
+    /**
+     * Clients that wait for a missing bucket write as soon as it has its former name again.
+     *
+     * @param changed as for {@link #forWrites}
+     */
+    void requireSafeBesideWriters(WritersOption writers, Topology cluster, boolean changed) {
+        if (present != null || name.equals(saved.getName())) {
+            writers.requireSafe(cluster, name, type(), policy(changed));
+        }
     }
 
     private TypeName type() {
@@ -164,7 +180,6 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
      */
     Bucket prepare(AdminConnection admin, int formerReplicas, boolean keepSettings, Consumer<String> messages) {
         Bucket bucket = present == null ? create(admin, formerReplicas) : present;
-
         BucketSettings.Builder settings = saved.getSettings().toBuilder().clearLocal();
         if (bucket.getN() != saved.getN()) {
             settings.clearR().clearW();

@@ -9,6 +9,7 @@ import dev.quorate.cli.bulk.CopyTally;
 import dev.quorate.cli.bulk.OtherValues;
 import dev.quorate.cli.bulk.QuietBuckets;
 import dev.quorate.cli.bulk.ReadBack;
+import dev.quorate.cli.bulk.WritersOption;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.ClusterConnection;
@@ -138,11 +139,8 @@ final class BucketCopyCommand extends KvctlCommand {
                     "FROM is a restored backup of TO: copy only the keys that TO lacks, and give no value the default expiry. A linearizable TO goes on with its own versions.")
     private boolean undelete;
 
-    @Option(
-            names = "--no-writers",
-            description =
-                    "Below level 12, for a TO of the type latest or counter: confirm that no client writes to it during the copy.")
-    private boolean noWriters;
+    @Mixin
+    private WritersOption writers;
 
     @Option(
             names = "--all-owners",
@@ -212,7 +210,10 @@ final class BucketCopyCommand extends KvctlCommand {
             if (!wide.isEmpty() && !widePrefix) {
                 throw wide.get(0).refusal();
             }
-            requireSafeBesideWriters(targetCluster, policy);
+            Topology.Bucket present = targetCluster.bucket(to);
+            if (present != null) {
+                writers.requireSafe(targetCluster.topology(), to, TypeName.of(present.getType()), policy);
+            }
             planIndexes(sourceCluster, sourceNodes, targetCluster, targetNodes);
             BulkBucket copy = new BulkBucket(prepare(sourceCluster, targetCluster, targetNodes));
             PageCopier copier = new PageCopier(writer, BulkTarget.ofCopy(targetCluster, copy, policy), tally);
@@ -274,23 +275,6 @@ final class BucketCopyCommand extends KvctlCommand {
                     "nothing was written, because the indexes of " + bucket + " cannot be read: " + failure.text(),
                     "copy as an admin of both clusters who reaches their admin addresses, or add --no-indexes",
                     failure);
-        }
-    }
-
-    /** It fails with the exit code of a node's NOT_BUILT. */
-    private void requireSafeBesideWriters(TimedTopology target, OtherValues policy) {
-        Topology.Bucket copy = target.bucket(to);
-        if (copy != null
-                && !noWriters
-                && !Levels.allowBackfills(target.topology())
-                && BulkTarget.needsBackfills(TypeName.of(copy.getType()), policy)) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "the cluster has level " + target.topology().getLevel() + ", at which a copy into the type "
-                            + TypeName.of(copy.getType()) + " can replace what clients write to " + to
-                            + " meanwhile; nothing was written [NOT_BUILT]",
-                    "upgrade all nodes, and run 'kvctl cluster upgrade'; or stop the writers of " + to
-                            + ", and add --no-writers");
         }
     }
 

@@ -33,7 +33,7 @@ public final class BulkTarget {
     }
 
     /** Whether an ordinary put could replace a concurrent write that the policy has to keep. In the other types, its context prevents that. */
-    public static boolean needsBackfills(TypeName type, OtherValues policy) {
+    static boolean needsBackfills(TypeName type, OtherValues policy) {
         return (type == TypeName.latest || type == TypeName.counter)
                 && (policy == OtherValues.FILL || policy == OtherValues.KEEP);
     }

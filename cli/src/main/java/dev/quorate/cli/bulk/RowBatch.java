@@ -170,7 +170,6 @@ final class RowBatch {
         if (!left.isEmpty()) {
             throw failure(left.get(0));
         }
-
         return this;
     }
 

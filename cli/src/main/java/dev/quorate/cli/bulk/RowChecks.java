@@ -77,7 +77,7 @@ final class RowChecks {
                     sink,
                     row.origin(),
                     "each row replaces a whole set, so only the last row of a key would stay",
-                    "put all items of a key into the 'siblings'  of one row");
+                    "put all items of a key into the 'siblings' of one row");
         }
         if (bucket.expiresByDefault() && row.values().stream().anyMatch(value -> !value.hasExpireTime())) {
             Hazard.SHORTER_TTL.stop(

@@ -5,6 +5,7 @@ import static dev.quorate.cli.terminal.CommandFailure.require;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.connect.BucketChanges;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.ExitCode;
@@ -302,11 +303,7 @@ public final class ClusterInitCommand extends KvctlCommand {
                     + " replicas. When more nodes wait to join, run: kvctl cluster replicas "
                     + cluster.getWantedReplicas());
         }
-        for (String bucket : cluster.getLinearizableBucketsList()) {
-            say("this cluster has no bucket " + bucket
-                    + ", because no link carries linearizable keys. For one with keys of its own: kvctl bucket create "
-                    + bucket + " --type linearizable");
-        }
+        cluster.getLinearizableBucketsList().forEach(bucket -> say(BucketChanges.noTwinOf(bucket)));
         if (showsToken) {
             say("the token of the user 'admin' is shown once, on standard output: keep it in a file");
         }

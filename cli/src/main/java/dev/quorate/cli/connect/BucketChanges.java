@@ -158,4 +158,11 @@ public final class BucketChanges {
         return admin.change(
                 call, "see 'kvctl bucket ls'. It needs a majority of the voters: see 'kvctl cluster status'");
     }
+
+    /** For a new cluster that has got the other buckets of a linked one. */
+    public static String noTwinOf(String linearizableBucket) {
+        return "this cluster has no bucket " + linearizableBucket
+                + ", because no link carries linearizable keys. For one with keys of its own: kvctl bucket create "
+                + linearizableBucket + " --type linearizable";
+    }
 }

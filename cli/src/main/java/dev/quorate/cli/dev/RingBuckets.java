@@ -6,6 +6,7 @@ import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,17 +60,26 @@ final class RingBuckets {
 
     /** With the same ids, which linked clusters need. */
     static void createMissing(AdminConnection from, AdminConnection to, Consumer<String> progress) {
-        for (Bucket bucket : BucketChanges.listWithDictionaries(from)) {
-            if (!has(to.topology(), bucket.getName()) && !bucket.getSettings().getLocal()) {
-                BucketChanges.create(
-                        to,
-                        BucketChanges.fitted(
-                                bucket,
-                                from.topology().getRowWidth(),
-                                to.topology().getRowWidth()));
-                progress.accept("bucket " + bucket.getName() + " created, with id " + bucket.getId());
+        for (Bucket bucket : toCopy(to.topology(), BucketChanges.listWithDictionaries(from), progress)) {
+            BucketChanges.create(
+                    to,
+                    BucketChanges.fitted(
+                            bucket, from.topology().getRowWidth(), to.topology().getRowWidth()));
+            progress.accept("bucket " + bucket.getName() + " created, with id " + bucket.getId());
+        }
+    }
+
+    /** The missing buckets that a link fills. An empty twin of a linearizable one would give names and leases away again. */
+    static List<Bucket> toCopy(Topology own, List<Bucket> others, Consumer<String> messages) {
+        List<Bucket> carried = new ArrayList<>();
+        for (Bucket bucket : missing(own, others)) {
+            if (bucket.getType() == BucketType.BUCKET_TYPE_LINEARIZABLE) {
+                messages.accept(BucketChanges.noTwinOf(bucket.getName()));
+            } else if (!bucket.getSettings().getLocal()) {
+                carried.add(bucket);
             }
         }
+        return carried;
     }
 
     static List<Bucket> missing(Topology topology, List<Bucket> wanted) {

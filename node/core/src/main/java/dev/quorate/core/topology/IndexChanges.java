@@ -89,7 +89,7 @@ public final class IndexChanges {
     }
 
     /** A new bucket has no keys, and no coordinator knows it without its indexes. So these are ready at once. */
-    public static Bucket withFirstIndexes(Bucket created, BucketCatalog catalog, RingVersion ring) {
+    static Bucket withFirstIndexes(Bucket created, BucketCatalog catalog, RingVersion ring) {
         List<Index> all = new ArrayList<>();
         int id = 0;
         for (Index asked : created.indexes().all()) {
