@@ -136,6 +136,11 @@ final class S3SnapshotIT {
                 URI.create("http://" + probes + "/healthz").toURL().openStream()) {
             assertThat(answer).hasContent("ok\n");
         }
+        assertThat(seaweed.client()
+                        .listObjectsV2Paginator(list -> list.bucket(Seaweed.BUCKET))
+                        .contents())
+                .as("the hold of the node that still fetches")
+                .anyMatch(file -> file.key().endsWith(".restoring"));
         victim.kill();
         assertComplains(
                 kvctl(cluster, "cluster init --from-snapshot thursday" + PATIENT), 6, "is restoring snapshot friday");
