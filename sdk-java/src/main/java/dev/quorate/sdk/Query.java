@@ -219,7 +219,8 @@ public final class Query<T> implements Iterable<ScanEntry<T>> {
         return true;
     }
 
-    private CompletableFuture<QueryResponse> read(ByteString behind, long keys, @Nullable Duration timeout, boolean mayBlock) {
+    private CompletableFuture<QueryResponse> read(
+            ByteString behind, long keys, @Nullable Duration timeout, boolean mayBlock) {
         long nowNanos = engine.nanos();
         Call<QueryResponse> call;
         try {

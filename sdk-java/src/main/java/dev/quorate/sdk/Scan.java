@@ -223,7 +223,8 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
     }
 
     private List<ScanEntry<T>> giveRest() {
-        List<ScanEntry<T>> rest = page.subList(nextIndex, page.size()).stream().map(this::give).toList();
+        List<ScanEntry<T>> rest =
+                page.subList(nextIndex, page.size()).stream().map(this::give).toList();
         page = List.of();
         nextIndex = 0;
         return rest;

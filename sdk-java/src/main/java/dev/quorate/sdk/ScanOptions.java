@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Which keys a {@link Scan} gives, and how it reads them. Immutable. */
 public final class ScanOptions {
     /** All keys from the first, with all their values, at the bucket's R. */
-    public static final ScanOptions DEFAULT = new ScanOptions(ScanRequest.getDefaultInstance(), null, ScanToken.START, null);
+    public static final ScanOptions DEFAULT =
+            new ScanOptions(ScanRequest.getDefaultInstance(), null, ScanToken.START, null);
 
     private static final int HASH_BYTES = 16;
 
@@ -25,7 +26,8 @@ public final class ScanOptions {
     private final ScanToken start;
     private final @Nullable ByteString afterKey;
 
-    private ScanOptions(ScanRequest request, @Nullable Duration timeout, ScanToken start, @Nullable ByteString afterKey) {
+    private ScanOptions(
+            ScanRequest request, @Nullable Duration timeout, ScanToken start, @Nullable ByteString afterKey) {
         this.request = request;
         this.timeout = timeout;
         this.start = start;
@@ -130,7 +132,9 @@ public final class ScanOptions {
     @Nullable
     ScanOptions behind(byte[] keyHash) {
         BigInteger hash = new BigInteger(1, keyHash);
-        BigInteger last = request.getLastHash().isEmpty() ? firstOfPart(1, 1).subtract(BigInteger.ONE) : new BigInteger(1, request.getLastHash().toByteArray());
+        BigInteger last = request.getLastHash().isEmpty()
+                ? firstOfPart(1, 1).subtract(BigInteger.ONE)
+                : new BigInteger(1, request.getLastHash().toByteArray());
         if (hash.compareTo(new BigInteger(1, request.getFirstHash().toByteArray())) < 0 || hash.compareTo(last) > 0) {
             throw new QuorateException(
                     QuorateException.Reason.REQUEST_INVALID,
@@ -143,7 +147,13 @@ public final class ScanOptions {
         }
         return hash.equals(last)
                 ? null
-                : new ScanOptions(request.toBuilder().setFirstHash(bytes(hash.add(BigInteger.ONE))).build(), timeout, start, null);
+                : new ScanOptions(
+                        request.toBuilder()
+                                .setFirstHash(bytes(hash.add(BigInteger.ONE)))
+                                .build(),
+                        timeout,
+                        start,
+                        null);
     }
 
     ScanRequest request(String bucket, ByteString pageToken) {

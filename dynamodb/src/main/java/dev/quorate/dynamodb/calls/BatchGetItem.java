@@ -62,8 +62,9 @@ final class BatchGetItem implements ItemCall {
             throw requestItems.violation("Member must have length greater than or equal to 1");
         }
         if (projectionParameters.size() > 1) {
-            throw validation("Can not use both expression and non-expression parameters in the same request: Non-expression parameters: {AttributesToGet} "
-                    + "Expression parameters: {ProjectionExpression}");
+            throw validation(
+                    "Can not use both expression and non-expression parameters in the same request: Non-expression parameters: {AttributesToGet} "
+                            + "Expression parameters: {ProjectionExpression}");
         }
         detail = ConsumedCapacity.Detail.read(request);
     }
@@ -88,12 +89,17 @@ final class BatchGetItem implements ItemCall {
         Optional<Boolean> consistent = members.optional("ConsistentRead").map(Parameter::flag);
         Optional<String> projection = members.optional("ProjectionExpression").map(Parameter::string);
         Map<String, String> names = new LinkedHashMap<>();
-        members.optional("ExpressionAttributeNames").ifPresent(all -> all.map().forEach((placeholder, name) -> names.put(placeholder, name.string())));
-        Optional<String[]> attributes = members.optional("AttributesToGet").map(all -> all.list().stream().map(Parameter::string).toArray(String[]::new));
+        members.optional("ExpressionAttributeNames")
+                .ifPresent(all -> all.map().forEach((placeholder, name) -> names.put(placeholder, name.string())));
+        Optional<String[]> attributes = members.optional("AttributesToGet")
+                .map(all -> all.list().stream().map(Parameter::string).toArray(String[]::new));
         return json -> {
             consistent.ifPresent(flag -> json.writeBooleanProperty("ConsistentRead", flag));
             projection.ifPresent(text -> json.writeStringProperty("ProjectionExpression", text));
-            Json.writeMember(json, "ExpressionAttributeNames", names.isEmpty() ? null : Json.object(inner -> names.forEach(inner::writeStringProperty)));
+            Json.writeMember(
+                    json,
+                    "ExpressionAttributeNames",
+                    names.isEmpty() ? null : Json.object(inner -> names.forEach(inner::writeStringProperty)));
             attributes.ifPresent(all -> json.writeName("AttributesToGet").writeArray(all, 0, all.length));
         };
     }
@@ -101,7 +107,9 @@ final class BatchGetItem implements ItemCall {
     @Override
     public CompletableFuture<Json.Content> run(Exchange exchange) {
         return exchange.tables(gets.stream().map(Get::table)).thenCompose(tables -> {
-            keys = gets.stream().map(get -> get.keyIn(requireNonNull(tables.get(get.table())), exchange)).toList();
+            keys = gets.stream()
+                    .map(get -> get.keyIn(requireNonNull(tables.get(get.table())), exchange))
+                    .toList();
             Keys.requireDistinct(keys);
             proceed(exchange);
             return answer;
@@ -144,13 +152,21 @@ final class BatchGetItem implements ItemCall {
     private void writeAnswer(JsonGenerator json) {
         json.writeObjectPropertyStart("Responses");
         for (Entry entry : entries) {
-            List<StoredItem> items = positionsOf(entry).map(found::get).filter(Objects::nonNull).map(Get.Found::item).filter(Objects::nonNull).toList();
+            List<StoredItem> items = positionsOf(entry)
+                    .map(found::get)
+                    .filter(Objects::nonNull)
+                    .map(Get.Found::item)
+                    .filter(Objects::nonNull)
+                    .toList();
             Json.writeMember(json, entry.name, Json.list(items));
         }
         json.writeEndObject();
         json.writeObjectPropertyStart("UnprocessedKeys");
         for (Entry entry : entries) {
-            List<Item> left = positionsOf(entry).filter(position -> !found.containsKey(position)).map(position -> gets.get(position).key()).toList();
+            List<Item> left = positionsOf(entry)
+                    .filter(position -> !found.containsKey(position))
+                    .map(position -> gets.get(position).key())
+                    .toList();
             if (!left.isEmpty()) {
                 json.writeObjectPropertyStart(entry.name);
                 Json.writeMember(json, "Keys", Json.list(left));
@@ -159,7 +175,10 @@ final class BatchGetItem implements ItemCall {
             }
         }
         json.writeEndObject();
-        List<ConsumedCapacity> parts = found.values().stream().map(Get.Found::capacity).filter(Objects::nonNull).toList();
+        List<ConsumedCapacity> parts = found.values().stream()
+                .map(Get.Found::capacity)
+                .filter(Objects::nonNull)
+                .toList();
         Json.writeMember(json, "ConsumedCapacity", ConsumedCapacity.answer(parts, detail, ConsumedCapacity.Form.PLAIN));
     }
 

@@ -27,7 +27,9 @@ final class BatchWriteItem implements ItemCall {
 
     BatchWriteItem(Parameters request, Exchange exchange) {
         if (request.has("RequestItems")) {
-            request.required("RequestItems").map().forEach((name, entry) -> readEntry(Names.tableOfBatch(name), entry, exchange));
+            request.required("RequestItems")
+                    .map()
+                    .forEach((name, entry) -> readEntry(Names.tableOfBatch(name), entry, exchange));
         }
         if (requests.isEmpty()) {
             throw validation("The requestItems parameter is required for BatchWriteItem");
@@ -45,20 +47,30 @@ final class BatchWriteItem implements ItemCall {
 
     private static Write readWrite(String table, Parameters members, Exchange exchange) {
         if (members.has("PutRequest") == members.has("DeleteRequest")) {
-            throw validation("Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes");
+            throw validation(
+                    "Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes");
         }
         return members.has("PutRequest")
-                ? members.required("PutRequest").structure(put -> Write.unconditional(Write.Kind.PUT, table, Item.read(put.required("Item")), exchange))
-                : members.required("DeleteRequest").structure(delete -> Write.unconditional(Write.Kind.DELETE, table, Keys.read(delete.required("Key")), exchange));
+                ? members.required("PutRequest")
+                        .structure(put ->
+                                Write.unconditional(Write.Kind.PUT, table, Item.read(put.required("Item")), exchange))
+                : members.required("DeleteRequest")
+                        .structure(delete -> Write.unconditional(
+                                Write.Kind.DELETE, table, Keys.read(delete.required("Key")), exchange));
     }
 
     @Override
     public CompletableFuture<Json.Content> run(Exchange exchange) {
         return exchange.tables(requests.stream().map(Write::table)).thenCompose(tables -> {
-            List<TableWrite> writes = requests.stream().map(request -> fitted(request, requireNonNull(tables.get(request.table())), exchange)).toList();
+            List<TableWrite> writes = requests.stream()
+                    .map(request -> fitted(request, requireNonNull(tables.get(request.table())), exchange))
+                    .toList();
             Keys.requireDistinct(writes.stream().map(TableWrite::key).toList());
-            List<CompletableFuture<SingleWrite.Done>> outcomes = writes.stream().map(write -> exchange.submit(SingleWrite.of(write, SingleWrite.ReturnValues.NONE))).toList();
-            return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new)).handle((all, anyFailure) -> answerOf(writes, outcomes, exchange));
+            List<CompletableFuture<SingleWrite.Done>> outcomes = writes.stream()
+                    .map(write -> exchange.submit(SingleWrite.of(write, SingleWrite.ReturnValues.NONE)))
+                    .toList();
+            return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+                    .handle((all, anyFailure) -> answerOf(writes, outcomes, exchange));
         });
     }
 
@@ -67,12 +79,15 @@ final class BatchWriteItem implements ItemCall {
             return new TableWrite(request, table, reports, exchange);
         } catch (DynamoException unfit) {
             // Unlike PutItem, a batch does not say which key attribute is wrong.
-            throw table.keys().fits(request.subject().parse()) ? unfit : validation("The provided key element does not match the schema");
+            throw table.keys().fits(request.subject().parse())
+                    ? unfit
+                    : validation("The provided key element does not match the schema");
         }
     }
 
     /** @param outcomes are all done */
-    private Json.Content answerOf(List<TableWrite> writes, List<CompletableFuture<SingleWrite.Done>> outcomes, Exchange exchange) {
+    private Json.Content answerOf(
+            List<TableWrite> writes, List<CompletableFuture<SingleWrite.Done>> outcomes, Exchange exchange) {
         List<ConsumedCapacity> parts = new ArrayList<>();
         List<RuntimeException> failures = new ArrayList<>();
         for (CompletableFuture<SingleWrite.Done> outcome : outcomes) {
@@ -96,7 +111,9 @@ final class BatchWriteItem implements ItemCall {
 
     /** Any status but 500 would promise that nothing was written. */
     private RuntimeException failureOf(List<RuntimeException> failures, Exchange exchange) {
-        List<RuntimeException> unknown = failures.stream().filter(failure -> failure instanceof Refusal refusal && refusal.kind() == Refusal.Kind.OUTCOME_UNKNOWN).toList();
+        List<RuntimeException> unknown = failures.stream()
+                .filter(failure -> failure instanceof Refusal refusal && refusal.kind() == Refusal.Kind.OUTCOME_UNKNOWN)
+                .toList();
         int written = requests.size() - failures.size();
         if (written == 0 && unknown.isEmpty()) {
             return failures.get(0);
@@ -104,6 +121,11 @@ final class BatchWriteItem implements ItemCall {
         return new DynamoException(
                 ErrorType.INTERNAL_SERVER_ERROR,
                 "Of the batch's %d writes, %d succeeded and %d have an unknown outcome; send the whole batch again. One write failed with: %s"
-                        .formatted(requests.size(), written, unknown.size(), exchange.errorOf((unknown.isEmpty() ? failures : unknown).get(0)).getMessage()));
+                        .formatted(
+                                requests.size(),
+                                written,
+                                unknown.size(),
+                                exchange.errorOf((unknown.isEmpty() ? failures : unknown).get(0))
+                                        .getMessage()));
     }
 }

@@ -18,9 +18,15 @@ import java.util.function.BiFunction;
 public final class Calls {
     private static final Map<String, BiFunction<Parameters, Exchange, ItemCall>> ON_ITEMS = Map.of(
             "GetItem", (request, exchange) -> new GetItem(request),
-            "PutItem", (request, exchange) -> new WriteItem(request, Write.put(request, Expressions.Call.PUT_OR_DELETE, exchange)),
-            "UpdateItem", (request, exchange) -> new WriteItem(request, Write.keyed(Write.Kind.UPDATE, request, Expressions.Call.UPDATE, exchange)),
-            "DeleteItem", (request, exchange) -> new WriteItem(request, Write.keyed(Write.Kind.DELETE, request, Expressions.Call.PUT_OR_DELETE, exchange)),
+            "PutItem",
+                    (request, exchange) ->
+                            new WriteItem(request, Write.put(request, Expressions.Call.PUT_OR_DELETE, exchange)),
+            "UpdateItem",
+                    (request, exchange) -> new WriteItem(
+                            request, Write.keyed(Write.Kind.UPDATE, request, Expressions.Call.UPDATE, exchange)),
+            "DeleteItem",
+                    (request, exchange) -> new WriteItem(
+                            request, Write.keyed(Write.Kind.DELETE, request, Expressions.Call.PUT_OR_DELETE, exchange)),
             "BatchGetItem", (request, exchange) -> new BatchGetItem(request),
             "BatchWriteItem", BatchWriteItem::new,
             "Query", Query::new,
@@ -52,14 +58,16 @@ public final class Calls {
     public CompletableFuture<Json.Content> call(String operation, byte[] body, Client client) {
         Exchange exchange = new Exchange(resources, catalog, pages, client, body.length);
         CompletableFuture<Json.Content> answer = new CompletableFuture<>();
-        var unused = start(operation, body, exchange).exceptionallyCompose(exchange::unlessTableIsGone).whenComplete((content, failure) -> {
-            exchange.release();
-            if (failure == null) {
-                answer.complete(content);
-            } else {
-                answer.completeExceptionally(exchange.errorOf(failure));
-            }
-        });
+        var unused = start(operation, body, exchange)
+                .exceptionallyCompose(exchange::unlessTableIsGone)
+                .whenComplete((content, failure) -> {
+                    exchange.release();
+                    if (failure == null) {
+                        answer.complete(content);
+                    } else {
+                        answer.completeExceptionally(exchange.errorOf(failure));
+                    }
+                });
         return answer;
     }
 
@@ -83,7 +91,8 @@ public final class Calls {
         try {
             BiFunction<Parameters, Exchange, ItemCall> reader = ON_ITEMS.get(operation);
             if (reader != null) {
-                return Parameters.read(body, request -> reader.apply(request, exchange)).run(exchange);
+                return Parameters.read(body, request -> reader.apply(request, exchange))
+                        .run(exchange);
             }
             if (!TableCalls.serves(operation)) {
                 throw UnservedOperations.refusalOf(operation);

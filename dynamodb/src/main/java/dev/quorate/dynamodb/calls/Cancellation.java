@@ -16,7 +16,8 @@ final class Cancellation {
      * @param reasons gives the reason for an action's error, or throws if that is an error of the whole request
      * @throws DynamoException if any action has failed
      */
-    static <T, R> List<R> unlessAnyFails(List<T> actions, Function<T, R> work, Function<DynamoException, CancellationReason> reasons) {
+    static <T, R> List<R> unlessAnyFails(
+            List<T> actions, Function<T, R> work, Function<DynamoException, CancellationReason> reasons) {
         List<R> results = new ArrayList<>(actions.size());
         List<CancellationReason> all = new ArrayList<>(actions.size());
         for (T action : actions) {

@@ -32,7 +32,12 @@ record ErrorsAsAnswers<A>(Unit<ItemState, A> unit) implements Unit<ItemState, Er
         try {
             return new Answer<>(unit.apply(drafts), null, 0);
         } catch (DynamoException error) {
-            return new Answer<>(null, error, keys().stream().mapToLong(key -> Value.lengthOf(drafts.get(key).value())).sum());
+            return new Answer<>(
+                    null,
+                    error,
+                    keys().stream()
+                            .mapToLong(key -> Value.lengthOf(drafts.get(key).value()))
+                            .sum());
         }
     }
 

@@ -98,7 +98,8 @@ final class Exchange {
             throw new Refusal(
                     Refusal.Kind.BUSY,
                     "the memory for requests",
-                    "the values of this request exceed what is free of the gateway's " + resources.requests().limitBytes()
+                    "the values of this request exceed what is free of the gateway's "
+                            + resources.requests().limitBytes()
                             + " bytes for requests; nothing was written. Try again, or give the gateway a larger heap");
         }
         resources.requests().take(beyond);
@@ -114,7 +115,9 @@ final class Exchange {
     void holdAnswer(long bytes) {
         answerBytes += bytes;
         if (!client.hasRoomFor(answerBytes)) {
-            throw new DynamoException(ErrorType.THROTTLING, "The gateway has no room for an answer of " + answerBytes + " bytes at present; try again");
+            throw new DynamoException(
+                    ErrorType.THROTTLING,
+                    "The gateway has no room for an answer of " + answerBytes + " bytes at present; try again");
         }
     }
 
@@ -148,11 +151,16 @@ final class Exchange {
 
     /** Fails again. An unknown bucket is temporary only while its table exists (DB4), so that is looked up first. */
     <A> CompletableFuture<A> unlessTableIsGone(Throwable failure) {
-        if (tables.isEmpty() || !(Refusals.unwrapped(failure) instanceof Refusal refusal && refusal.kind() == Refusal.Kind.NO_BUCKET)) {
+        if (tables.isEmpty()
+                || !(Refusals.unwrapped(failure) instanceof Refusal refusal
+                        && refusal.kind() == Refusal.Kind.NO_BUCKET)) {
             return CompletableFuture.failedFuture(failure);
         }
         return CompletableFuture.allOf(tables.stream().map(catalog::reread).toArray(CompletableFuture<?>[]::new))
-                .thenCompose(allExist -> CompletableFuture.failedFuture(tables.size() == 1 && refusal.isFromCluster() ? catalog.missingBucket(tables.get(0)) : failure));
+                .thenCompose(allExist -> CompletableFuture.failedFuture(
+                        tables.size() == 1 && refusal.isFromCluster()
+                                ? catalog.missingBucket(tables.get(0))
+                                : failure));
     }
 
     /** What the client gets for a failure. A refusal or a defect is counted and logged. */

@@ -36,7 +36,10 @@ record Get(String table, Item key, @Nullable Projection projection, boolean cons
         Item item = projection != null || isMeasured ? StoredItem.parse(stored) : null;
         return new Found(
                 item == null || projection == null ? stored : StoredItem.of(projection.of(item)),
-                isMeasured ? ConsumedCapacity.ofTable(table, ConsumedCapacity.readUnits(item == null ? 0 : item.size(), consistent)) : null);
+                isMeasured
+                        ? ConsumedCapacity.ofTable(
+                                table, ConsumedCapacity.readUnits(item == null ? 0 : item.size(), consistent))
+                        : null);
     }
 
     CompletableFuture<Found> readAlone(Key stored, ConsumedCapacity.Detail detail, Exchange exchange) {

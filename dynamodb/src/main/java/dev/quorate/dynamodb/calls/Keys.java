@@ -17,7 +17,9 @@ final class Keys {
     /** What fits no table's schema becomes the empty key, which is refused in the same way, and takes no memory until the schema is known. */
     static Item read(Parameter parameter) {
         Item key = Item.read(parameter);
-        boolean mayFit = key.attributes().size() <= 2 && key.attributes().values().stream().allMatch(value -> value.type().isScalar());
+        boolean mayFit = key.attributes().size() <= 2
+                && key.attributes().values().stream()
+                        .allMatch(value -> value.type().isScalar());
         return mayFit ? key : Item.EMPTY;
     }
 

@@ -66,13 +66,14 @@ final class PageReader {
 
     private void ask(int entries) {
         skipped = false;
-        var unused = cursor.next(entries, deadline.timeout()).whenComplete((page, failure) -> later(() -> {
-            if (failure == null) {
-                add(page, 0);
-            } else {
-                failed(failure);
-            }
-        }));
+        var unused = cursor.next(entries, deadline.timeout())
+                .whenComplete((page, failure) -> later(() -> {
+                    if (failure == null) {
+                        add(page, 0);
+                    } else {
+                        failed(failure);
+                    }
+                }));
     }
 
     private void later(Runnable work) {
@@ -122,7 +123,8 @@ final class PageReader {
         if (last != null && deadline.leftNanos() < MIN_PAGE_TIME.toNanos()) {
             stop();
         } else {
-            answer.completeExceptionally(Refusals.unwrapped(failure) instanceof DynamoException error ? error : Refusals.of(failure));
+            answer.completeExceptionally(
+                    Refusals.unwrapped(failure) instanceof DynamoException error ? error : Refusals.of(failure));
         }
     }
 
@@ -131,7 +133,8 @@ final class PageReader {
             throw new Refusal(
                     Refusal.Kind.UNAVAILABLE,
                     "a page without an item",
-                    "the nodes found no item within " + MAX_TIME.toSeconds() + " seconds, and did not reach the end. Try again");
+                    "the nodes found no item within " + MAX_TIME.toSeconds()
+                            + " seconds, and did not reach the end. Try again");
         }
         answer.complete(result.answer(positionOf(last.parse())));
     }
@@ -141,13 +144,16 @@ final class PageReader {
         if (source.contains(item)) {
             return source.positionOf(item);
         }
-        Map<String, AttributeValue> position = new LinkedHashMap<>(source.table().keys().keyOf(item).attributes());
+        Map<String, AttributeValue> position =
+                new LinkedHashMap<>(source.table().keys().keyOf(item).attributes());
         for (KeyAttribute attribute : source.keys().attributes()) {
-            position.putIfAbsent(attribute.name(), switch (attribute.type()) {
-                case S -> new AttributeValue.StringValue("0");
-                case N -> NumberValue.of(0);
-                default -> new AttributeValue.BinaryValue(ByteString.copyFromUtf8("0"));
-            });
+            position.putIfAbsent(
+                    attribute.name(),
+                    switch (attribute.type()) {
+                        case S -> new AttributeValue.StringValue("0");
+                        case N -> NumberValue.of(0);
+                        default -> new AttributeValue.BinaryValue(ByteString.copyFromUtf8("0"));
+                    });
         }
         return new Item(position);
     }

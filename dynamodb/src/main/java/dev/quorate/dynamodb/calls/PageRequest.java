@@ -47,7 +47,9 @@ record PageRequest(
                 index,
                 expressions,
                 readSelect(request, expressions, index != null),
-                request.optional("Limit").map(limit -> limit.integer(1, Integer.MAX_VALUE)).orElse(Integer.MAX_VALUE),
+                request.optional("Limit")
+                        .map(limit -> limit.integer(1, Integer.MAX_VALUE))
+                        .orElse(Integer.MAX_VALUE),
                 request.flag("ConsistentRead", false),
                 request.optional("ExclusiveStartKey").map(Item::read).orElse(null),
                 ConsumedCapacity.Detail.read(request));
@@ -55,11 +57,17 @@ record PageRequest(
 
     private static Select readSelect(Parameters request, Expressions expressions, boolean hasIndex) {
         boolean projects = expressions.projection() != null;
-        Select select = request.choice("Select", projects ? Select.SPECIFIC_ATTRIBUTES : hasIndex ? Select.ALL_PROJECTED_ATTRIBUTES : Select.ALL_ATTRIBUTES);
+        Select select = request.choice(
+                "Select",
+                projects
+                        ? Select.SPECIFIC_ATTRIBUTES
+                        : hasIndex ? Select.ALL_PROJECTED_ATTRIBUTES : Select.ALL_ATTRIBUTES);
         if (projects != (select == Select.SPECIFIC_ATTRIBUTES)) {
-            throw validation(projects
-                    ? "Cannot specify the " + expressions.projectionParameter() + " when choosing to get " + (select == Select.COUNT ? "only the Count" : select)
-                    : "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES");
+            throw validation(
+                    projects
+                            ? "Cannot specify the " + expressions.projectionParameter() + " when choosing to get "
+                                    + (select == Select.COUNT ? "only the Count" : select)
+                            : "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES");
         }
         if (select == Select.ALL_PROJECTED_ATTRIBUTES && !hasIndex) {
             throw validation("ALL_PROJECTED_ATTRIBUTES can be used only when Querying using an IndexName");
@@ -75,9 +83,11 @@ record PageRequest(
                 throw validation("Consistent reads are not supported on global secondary indexes");
             }
             if (needsTable(source)) {
-                throw invalidParameter(select == Select.ALL_ATTRIBUTES
-                        ? "Select type ALL_ATTRIBUTES is not supported for global secondary index " + index + " because its projection type is not ALL"
-                        : "Global secondary index " + index + " does not project " + unprojected(source));
+                throw invalidParameter(
+                        select == Select.ALL_ATTRIBUTES
+                                ? "Select type ALL_ATTRIBUTES is not supported for global secondary index " + index
+                                        + " because its projection type is not ALL"
+                                : "Global secondary index " + index + " does not project " + unprojected(source));
             }
         }
         if (start != null) {
@@ -88,7 +98,9 @@ record PageRequest(
     /** Whether it asks for attributes that the index does not project. DynamoDB fetches those from the table for a local index. */
     boolean needsTable(ItemSource source) {
         IndexDefinition read = source.index();
-        return read != null && read.projection() != IndexDefinition.ProjectionType.ALL && (select == Select.ALL_ATTRIBUTES || !unprojected(source).isEmpty());
+        return read != null
+                && read.projection() != IndexDefinition.ProjectionType.ALL
+                && (select == Select.ALL_ATTRIBUTES || !unprojected(source).isEmpty());
     }
 
     /** The stored key of {@link #start}. */

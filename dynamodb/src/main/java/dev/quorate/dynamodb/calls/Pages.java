@@ -52,8 +52,9 @@ public interface Pages {
         }
 
         public DynamoException foreignStart() {
-            return validation("The provided starting key is invalid: Invalid ExclusiveStartKey. Please use ExclusiveStartKey with correct Segment. TotalSegments: "
-                    + total + " Segment: " + number);
+            return validation(
+                    "The provided starting key is invalid: Invalid ExclusiveStartKey. Please use ExclusiveStartKey with correct Segment. TotalSegments: "
+                            + total + " Segment: " + number);
         }
 
         private long startOf(long segment) {

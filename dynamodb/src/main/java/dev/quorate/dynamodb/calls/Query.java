@@ -48,7 +48,8 @@ final class Query implements ItemCall {
         Condition filter = request.expressions().condition();
         List<String> unprojected = filter == null ? List.of() : source.unprojected(filter.attributes());
         if (!unprojected.isEmpty()) {
-            throw invalidParameter("Secondary index " + request.index() + " does not project one or more filter attributes: " + unprojected);
+            throw invalidParameter("Secondary index " + request.index()
+                    + " does not project one or more filter attributes: " + unprojected);
         }
     }
 
@@ -57,19 +58,27 @@ final class Query implements ItemCall {
         IndexDefinition index = source.index();
         Item start = request.start();
         if (index != null) {
-            Pages.Position after = start == null ? null : new Pages.Position(source.table().storedKey(start), start);
+            Pages.Position after =
+                    start == null ? null : new Pages.Position(source.table().storedKey(start), start);
             return exchange.pages().queryIndex(bucket, Names.nativeIndex(index.name()), range, reverse, after);
         }
         if (!source.keys().sort().isEmpty()) {
             return exchange.pages().query(bucket, KeyFormat.range(range), reverse, request.after(source));
         }
         // Without a sort key, the partition is one item, and a starting key can only be that one.
-        return (entries, timeout) -> start == null ? onlyItem(source, range, exchange) : completedFuture(new Pages.Page(List.of(), true));
+        return (entries, timeout) ->
+                start == null ? onlyItem(source, range, exchange) : completedFuture(new Pages.Page(List.of(), true));
     }
 
     private CompletableFuture<Pages.Page> onlyItem(ItemSource source, KeyRange range, Exchange exchange) {
-        Get get = new Get(request.table(), new Item(Map.of(source.keys().partition().get(0).name(), range.equal().get(0))), null, true);
+        Get get = new Get(
+                request.table(),
+                new Item(Map.of(
+                        source.keys().partition().get(0).name(), range.equal().get(0))),
+                null,
+                true);
         return get.readAlone(get.keyIn(source.table(), exchange), ConsumedCapacity.Detail.NONE, exchange)
-                .thenApply(found -> new Pages.Page(Stream.ofNullable(found.item()).map(StoredItem::json).toList(), true));
+                .thenApply(found -> new Pages.Page(
+                        Stream.ofNullable(found.item()).map(StoredItem::json).toList(), true));
     }
 }

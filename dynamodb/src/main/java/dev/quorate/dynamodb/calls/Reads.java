@@ -13,7 +13,8 @@ import java.util.Set;
  *
  * @param keys in the order of the gets
  */
-record Reads(Set<Key> keys, List<Get> gets, ConsumedCapacity.Detail detail) implements Unit<ItemState, List<Get.Found>> {
+record Reads(Set<Key> keys, List<Get> gets, ConsumedCapacity.Detail detail)
+        implements Unit<ItemState, List<Get.Found>> {
     @Override
     public List<Get.Found> apply(Drafts<ItemState> drafts) {
         List<Get.Found> found = new ArrayList<>(gets.size());

@@ -40,9 +40,13 @@ record RequestToken(Key key, StoredItem receipt) {
             return null;
         }
         // Each token is a partition of its own, which spreads them over the nodes.
-        String name = "token-" + Sha256.hex(request.required("ClientRequestToken").string(1, MAX_LENGTH).getBytes(UTF_8)) + "/digest";
+        String name = "token-"
+                + Sha256.hex(request.required("ClientRequestToken")
+                        .string(1, MAX_LENGTH)
+                        .getBytes(UTF_8)) + "/digest";
         MessageDigest all = Sha256.digest();
-        actions.forEach(action -> all.update(action.<byte[]>tokens("TransactWriteItem", parser -> digestOf("", parser))));
+        actions.forEach(
+                action -> all.update(action.<byte[]>tokens("TransactWriteItem", parser -> digestOf("", parser))));
         Item receipt = new Item(Map.of("digest", new AttributeValue.BinaryValue(ByteString.copyFrom(all.digest()))));
         return new RequestToken(Key.of(namespace, name), StoredItem.of(receipt));
     }

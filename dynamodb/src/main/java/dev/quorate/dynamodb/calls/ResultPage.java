@@ -44,7 +44,9 @@ final class ResultPage {
         this.request = request;
         this.source = source;
         this.needsTable = request.needsTable(source);
-        this.copiesItems = source.index() == null && request.expressions().condition() == null && request.expressions().projection() == null;
+        this.copiesItems = source.index() == null
+                && request.expressions().condition() == null
+                && request.expressions().projection() == null;
     }
 
     int itemsLeft() {
@@ -89,7 +91,8 @@ final class ResultPage {
         Item visible = needsTable ? item : projected;
         if (request.expressions().allows(visible)) {
             Projection projection = request.expressions().projection();
-            boolean isWhole = projection == null && visible.attributes().size() == item.attributes().size();
+            boolean isWhole = projection == null
+                    && visible.attributes().size() == item.attributes().size();
             keep(() -> isWhole ? stored.json() : Json.bytes(projection == null ? visible : projection.of(visible)));
         }
     }
@@ -111,10 +114,17 @@ final class ResultPage {
 
     /** @param position the {@code LastEvaluatedKey}; null at the end */
     Json.Content answer(@Nullable Item position) {
-        Json.Content capacity = request.detail() == ConsumedCapacity.Detail.NONE ? null : capacity().answer(request.detail());
+        Json.Content capacity = request.detail() == ConsumedCapacity.Detail.NONE
+                ? null
+                : capacity().answer(request.detail());
         unmeasured.clear();
         return Json.object(json -> {
-            Json.writeMember(json, "Items", request.select() == PageRequest.Select.COUNT ? null : Json.list(items.stream().map(Json::raw).toList()));
+            Json.writeMember(
+                    json,
+                    "Items",
+                    request.select() == PageRequest.Select.COUNT
+                            ? null
+                            : Json.list(items.stream().map(Json::raw).toList()));
             json.writeNumberProperty("Count", count);
             json.writeNumberProperty("ScannedCount", scanned);
             Json.writeMember(json, "LastEvaluatedKey", position);
@@ -124,6 +134,7 @@ final class ResultPage {
 
     private ConsumedCapacity capacity() {
         measure();
-        return source.capacityOfRead(readBytes, request.consistent()).plus(ConsumedCapacity.ofTable(request.table(), fetchedUnits));
+        return source.capacityOfRead(readBytes, request.consistent())
+                .plus(ConsumedCapacity.ofTable(request.table(), fetchedUnits));
     }
 }

@@ -22,14 +22,16 @@ final class Scan implements ItemCall {
 
     private static Pages.Segment readSegment(Parameters parameters) {
         Optional<Integer> number = parameters.optional("Segment").map(segment -> segment.integer(0, MAX_SEGMENTS - 1));
-        Optional<Integer> total = parameters.optional("TotalSegments").map(segments -> segments.integer(1, MAX_SEGMENTS));
+        Optional<Integer> total =
+                parameters.optional("TotalSegments").map(segments -> segments.integer(1, MAX_SEGMENTS));
         if (number.isEmpty() && total.isEmpty()) {
             return Pages.Segment.WHOLE;
         }
         if (number.isEmpty() || total.isEmpty()) {
-            throw validation(total.isEmpty()
-                    ? "The TotalSegments parameter is required but was not present in the request when Segment parameter is present"
-                    : "The Segment parameter is required but was not present in the request when parameter TotalSegments is present");
+            throw validation(
+                    total.isEmpty()
+                            ? "The TotalSegments parameter is required but was not present in the request when Segment parameter is present"
+                            : "The Segment parameter is required but was not present in the request when parameter TotalSegments is present");
         }
         if (number.get() >= total.get()) {
             throw validation("The Segment parameter is zero-based and must be less than parameter TotalSegments");
@@ -41,8 +43,11 @@ final class Scan implements ItemCall {
     public CompletableFuture<Json.Content> run(Exchange exchange) {
         return exchange.source(request.table(), request.index()).thenCompose(source -> {
             request.check(source);
-            Pages.Cursor cursor = exchange.pages().scan(exchange.bucketOf(source.table()), segment, request.after(source));
-            return new PageReader(request, source, cursor, exchange).skippingAhead().read();
+            Pages.Cursor cursor =
+                    exchange.pages().scan(exchange.bucketOf(source.table()), segment, request.after(source));
+            return new PageReader(request, source, cursor, exchange)
+                    .skippingAhead()
+                    .read();
         });
     }
 }

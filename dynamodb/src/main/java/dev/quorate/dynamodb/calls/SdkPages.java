@@ -49,18 +49,23 @@ public final class SdkPages implements Pages {
         if (after != null) {
             options = options.withAfter(after.key().toByteArray(), Json.bytes(after.indexKeys()));
         }
-        return cursorOf(store.bucket(bucket).index(index).query(NativeIndexes.equal(range), options).cursor());
+        return cursorOf(store.bucket(bucket)
+                .index(index)
+                .query(NativeIndexes.equal(range), options)
+                .cursor());
     }
 
     @Override
     public Cursor scan(String bucket, Segment segment, @Nullable ByteString after) {
         ScanOptions options = ScanOptions.DEFAULT.withHashRange(segment.firstHash(), segment.lastHash());
-        Scan<byte[]> scan = store.bucket(bucket).scan(after == null ? options : options.withAfterKey(after.toByteArray()));
+        Scan<byte[]> scan =
+                store.bucket(bucket).scan(after == null ? options : options.withAfterKey(after.toByteArray()));
         return (entries, timeout) -> scan.nextPageAsync(entries, timeout).handle((page, failure) -> {
             if (failure == null) {
                 return pageOf(page, scan.isComplete());
             }
-            boolean isForeign = Refusals.unwrapped(failure) instanceof QuorateException known && "afterKey".equals(known.details().get("field"));
+            boolean isForeign = Refusals.unwrapped(failure) instanceof QuorateException known
+                    && "afterKey".equals(known.details().get("field"));
             throw isForeign ? segment.foreignStart() : Refusals.of(failure);
         });
     }
@@ -82,7 +87,10 @@ public final class SdkPages implements Pages {
     private static Refusal refusalOf(Throwable failure) {
         Refusal refusal = Refusals.of(failure);
         boolean lacksIndex = Refusals.unwrapped(failure) instanceof QuorateException known
-                && (known.reason() == QuorateException.Reason.INDEX_NOT_FOUND || known.reason() == QuorateException.Reason.INDEX_NOT_READY);
-        return lacksIndex ? new Refusal(Refusal.Kind.NO_BUCKET, refusal.subject(), requireNonNull(refusal.getMessage())) : refusal;
+                && (known.reason() == QuorateException.Reason.INDEX_NOT_FOUND
+                        || known.reason() == QuorateException.Reason.INDEX_NOT_READY);
+        return lacksIndex
+                ? new Refusal(Refusal.Kind.NO_BUCKET, refusal.subject(), requireNonNull(refusal.getMessage()))
+                : refusal;
     }
 }

@@ -9,7 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One write as a unit of its own. Even a plain put is a compare-and-set, so a late attempt cannot replace a newer item (DB8). */
-record SingleWrite(Set<Key> keys, TableWrite write, ReturnValues returned) implements Unit<ItemState, SingleWrite.Done> {
+record SingleWrite(Set<Key> keys, TableWrite write, ReturnValues returned)
+        implements Unit<ItemState, SingleWrite.Done> {
     /** The parameter of that name. */
     enum ReturnValues {
         ALL_NEW,

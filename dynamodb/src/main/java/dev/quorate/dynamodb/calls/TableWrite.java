@@ -19,7 +19,11 @@ final class TableWrite {
      * @param next null if the item is absent afterwards
      * @param capacity null unless it was asked for
      */
-    record Change(TableWrite write, @Nullable StoredItem next, long expiryMillis, @Nullable ConsumedCapacity capacity) {
+    record Change(
+            TableWrite write,
+            @Nullable StoredItem next,
+            long expiryMillis,
+            @Nullable ConsumedCapacity capacity) {
         void applyTo(Drafts<ItemState> drafts) {
             if (!write.changes()) {
                 return;
@@ -54,7 +58,8 @@ final class TableWrite {
         this.key = exchange.keyOf(table, subject);
         this.isMeasured = reports.hasCapacity();
         String expiring = table.timeToLive().expiringAttribute();
-        this.outline = subject.only(name -> table.keys().has(name) || (name.equals(expiring) && subject.get(name) instanceof NumberValue));
+        this.outline = subject.only(
+                name -> table.keys().has(name) || (name.equals(expiring) && subject.get(name) instanceof NumberValue));
     }
 
     Key key() {
@@ -81,7 +86,9 @@ final class TableWrite {
 
     /** False if the outcome does not depend on the old item, so that a transaction needs no version of it (DB9). */
     boolean reads() {
-        return isMeasured || request.kind() == Write.Kind.UPDATE || request.expressions().condition() != null;
+        return isMeasured
+                || request.kind() == Write.Kind.UPDATE
+                || request.expressions().condition() != null;
     }
 
     /**
@@ -96,7 +103,14 @@ final class TableWrite {
             throw DynamoException.conditionFailed(request.returnsOldOnFailure() ? stored : null);
         }
         return switch (request.kind()) {
-            case PUT -> new Change(this, request.subject(), expiryOf(outline, drafts), isMeasured ? table.capacityOfWrite(old, request.subject().parse()) : null);
+            case PUT ->
+                new Change(
+                        this,
+                        request.subject(),
+                        expiryOf(outline, drafts),
+                        isMeasured
+                                ? table.capacityOfWrite(old, request.subject().parse())
+                                : null);
             case UPDATE -> update(old, drafts);
             case DELETE -> new Change(this, null, Value.NEVER, capacityOf(old, null));
             case CONDITION_CHECK -> new Change(this, stored, Value.NEVER, capacityOf(old, old));

@@ -20,20 +20,28 @@ final class TransactGetItems implements ItemCall {
 
     TransactGetItems(Parameters request) {
         gets = request.required("TransactItems").list(1, Cancellation.MAX_ACTIONS).stream()
-                .map(action -> action.structure(members -> members.required("Get").structure(TransactGetItems::readGet)))
+                .map(action ->
+                        action.structure(members -> members.required("Get").structure(TransactGetItems::readGet)))
                 .toList();
         detail = ConsumedCapacity.Detail.read(request);
     }
 
     private static Get readGet(Parameters get) {
-        return new Get(Names.table(get), Keys.read(get.required("Key")), Expressions.read(get, Expressions.Call.TRANSACT_GET).projection(), true);
+        return new Get(
+                Names.table(get),
+                Keys.read(get.required("Key")),
+                Expressions.read(get, Expressions.Call.TRANSACT_GET).projection(),
+                true);
     }
 
     @Override
     public CompletableFuture<Json.Content> run(Exchange exchange) {
         return exchange.tables(gets.stream().map(Get::table))
                 .thenCompose(tables -> {
-                    List<Key> keys = Cancellation.unlessAnyFails(gets, get -> get.keyIn(requireNonNull(tables.get(get.table())), exchange), CancellationReason::invalid);
+                    List<Key> keys = Cancellation.unlessAnyFails(
+                            gets,
+                            get -> get.keyIn(requireNonNull(tables.get(get.table())), exchange),
+                            CancellationReason::invalid);
                     return exchange.submit(new Reads(Keys.ofTransaction(keys), gets, detail));
                 })
                 .thenApply(found -> {
@@ -43,15 +51,26 @@ final class TransactGetItems implements ItemCall {
     }
 
     private Json.Content answerOf(List<Get.Found> found) {
-        List<ConsumedCapacity> parts = found.stream().map(Get.Found::capacity).filter(Objects::nonNull).map(ConsumedCapacity::inTransaction).toList();
+        List<ConsumedCapacity> parts = found.stream()
+                .map(Get.Found::capacity)
+                .filter(Objects::nonNull)
+                .map(ConsumedCapacity::inTransaction)
+                .toList();
         return Json.object(json -> {
-            Json.writeMember(json, "Responses", Json.list(found.stream().map(TransactGetItems::responseOf).toList()));
-            Json.writeMember(json, "ConsumedCapacity", ConsumedCapacity.answer(parts, detail, ConsumedCapacity.Form.TRANSACTIONAL_READ));
+            Json.writeMember(
+                    json,
+                    "Responses",
+                    Json.list(found.stream().map(TransactGetItems::responseOf).toList()));
+            Json.writeMember(
+                    json,
+                    "ConsumedCapacity",
+                    ConsumedCapacity.answer(parts, detail, ConsumedCapacity.Form.TRANSACTIONAL_READ));
         });
     }
 
     /** Unlike the other reads, it leaves out an item of which the projection has kept nothing. */
     private static Json.Content responseOf(Get.Found found) {
-        return Json.object(json -> Json.writeMember(json, "Item", StoredItem.lengthOf(found.item()) > "{}".length() ? found.item() : null));
+        return Json.object(json -> Json.writeMember(
+                json, "Item", StoredItem.lengthOf(found.item()) > "{}".length() ? found.item() : null));
     }
 }

@@ -40,15 +40,17 @@ final class TransactWriteItems implements ItemCall {
     private static Write readAction(Parameters members, Exchange exchange) {
         List<String> present = ACTIONS.stream().filter(members::has).toList();
         if (present.size() != 1) {
-            throw validation(present.isEmpty()
-                    ? "Invalid Request: TransactWriteRequest should contain Delete or Put or Update request"
-                    : "TransactItems can only contain one of Check, Put, Update or Delete");
+            throw validation(
+                    present.isEmpty()
+                            ? "Invalid Request: TransactWriteRequest should contain Delete or Put or Update request"
+                            : "TransactItems can only contain one of Check, Put, Update or Delete");
         }
         return members.required(present.get(0)).structure(action -> switch (present.get(0)) {
             case "Put" -> Write.put(action, Expressions.Call.TRANSACT_PUT_OR_DELETE, exchange);
             case "Update" -> Write.keyed(Write.Kind.UPDATE, action, Expressions.Call.TRANSACT_UPDATE, exchange);
             case "Delete" -> Write.keyed(Write.Kind.DELETE, action, Expressions.Call.TRANSACT_PUT_OR_DELETE, exchange);
-            default -> Write.keyed(Write.Kind.CONDITION_CHECK, action, Expressions.Call.TRANSACT_CONDITION_CHECK, exchange);
+            default ->
+                Write.keyed(Write.Kind.CONDITION_CHECK, action, Expressions.Call.TRANSACT_CONDITION_CHECK, exchange);
         });
     }
 
@@ -56,7 +58,9 @@ final class TransactWriteItems implements ItemCall {
     public CompletableFuture<Json.Content> run(Exchange exchange) {
         return exchange.tables(requests.stream().map(Write::table)).thenCompose(tables -> {
             List<TableWrite> writes = Cancellation.unlessAnyFails(
-                    requests, request -> new TableWrite(request, requireNonNull(tables.get(request.table())), reports, exchange), TransactionUnit::reasonOf);
+                    requests,
+                    request -> new TableWrite(request, requireNonNull(tables.get(request.table())), reports, exchange),
+                    TransactionUnit::reasonOf);
             return exchange.submit(new TransactionUnit(writes, token, reports)).exceptionally(failure -> {
                 if (Refusals.unwrapped(failure) instanceof Refusal refusal && refusal.kind() == Refusal.Kind.CONFLICT) {
                     exchange.record(refusal);
@@ -70,7 +74,8 @@ final class TransactWriteItems implements ItemCall {
     /** The nodes do not say which version has changed. It is that of an item which was read, or else the token's. */
     private static DynamoException conflictOf(List<TableWrite> writes) {
         boolean anyReads = writes.stream().anyMatch(TableWrite::reads);
-        return DynamoException.transactionCanceled(
-                writes.stream().map(write -> write.reads() || !anyReads ? CancellationReason.CONFLICT : CancellationReason.NONE).toList());
+        return DynamoException.transactionCanceled(writes.stream()
+                .map(write -> write.reads() || !anyReads ? CancellationReason.CONFLICT : CancellationReason.NONE)
+                .toList());
     }
 }

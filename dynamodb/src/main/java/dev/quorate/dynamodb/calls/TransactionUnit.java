@@ -46,7 +46,8 @@ final class TransactionUnit implements Unit<ItemState, Json.Content> {
         if (error.type() == ErrorType.CONDITIONAL_CHECK_FAILED) {
             return CancellationReason.conditionFailed(error.item());
         }
-        if (error.type() != ErrorType.VALIDATION || error.getMessage().startsWith("One or more parameter values are not valid.")) {
+        if (error.type() != ErrorType.VALIDATION
+                || error.getMessage().startsWith("One or more parameter values are not valid.")) {
             throw error;
         }
         return CancellationReason.invalid(error);
@@ -72,7 +73,11 @@ final class TransactionUnit implements Unit<ItemState, Json.Content> {
         if (token != null) {
             token.commit(drafts);
         }
-        List<ConsumedCapacity> parts = changes.stream().map(TableWrite.Change::capacity).filter(Objects::nonNull).map(ConsumedCapacity::inTransaction).toList();
+        List<ConsumedCapacity> parts = changes.stream()
+                .map(TableWrite.Change::capacity)
+                .filter(Objects::nonNull)
+                .map(ConsumedCapacity::inTransaction)
+                .toList();
         return Json.object(reports.ofAll(writes, parts, ConsumedCapacity.Form.TRANSACTIONAL_WRITE));
     }
 
@@ -108,7 +113,9 @@ final class TransactionUnit implements Unit<ItemState, Json.Content> {
         List<ConsumedCapacity> parts = new ArrayList<>();
         for (TableWrite write : reports.hasCapacity() ? writes : List.<TableWrite>of()) {
             Item item = StoredItem.parse(drafts.get(write.key()).item());
-            parts.add(ConsumedCapacity.ofTable(write.table().name(), ConsumedCapacity.readUnits(item == null ? 0 : item.size(), true)).inTransaction());
+            parts.add(ConsumedCapacity.ofTable(
+                            write.table().name(), ConsumedCapacity.readUnits(item == null ? 0 : item.size(), true))
+                    .inTransaction());
         }
         return Json.object(reports.ofAll(writes, parts, ConsumedCapacity.Form.TRANSACTIONAL_READ));
     }

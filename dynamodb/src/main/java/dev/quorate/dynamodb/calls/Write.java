@@ -42,7 +42,12 @@ record Write(Kind kind, String table, StoredItem subject, Expressions expression
         StoredItem stored = held(subject, exchange);
         Expressions expressions = Expressions.read(request, call);
         exchange.holdRequest(expressions.memoryBytes());
-        return new Write(kind, table, stored, expressions, request.choice("ReturnValuesOnConditionCheckFailure", OnFailure.NONE) == OnFailure.ALL_OLD);
+        return new Write(
+                kind,
+                table,
+                stored,
+                expressions,
+                request.choice("ReturnValuesOnConditionCheckFailure", OnFailure.NONE) == OnFailure.ALL_OLD);
     }
 
     /** The stored JSON may be much longer than the request's, in which a number can have an exponent. */

@@ -16,7 +16,9 @@ final class WriteItem implements ItemCall {
         this.request = request;
         returned = parameters.choice("ReturnValues", SingleWrite.ReturnValues.NONE);
         reports = WriteReports.read(parameters);
-        if (request.kind() != Write.Kind.UPDATE && returned != SingleWrite.ReturnValues.NONE && returned != SingleWrite.ReturnValues.ALL_OLD) {
+        if (request.kind() != Write.Kind.UPDATE
+                && returned != SingleWrite.ReturnValues.NONE
+                && returned != SingleWrite.ReturnValues.ALL_OLD) {
             throw validation("ReturnValues can only be ALL_OLD or NONE");
         }
     }
@@ -25,10 +27,11 @@ final class WriteItem implements ItemCall {
     public CompletableFuture<Json.Content> run(Exchange exchange) {
         return exchange.table(request.table()).thenCompose(table -> {
             TableWrite write = new TableWrite(request, table, reports, exchange);
-            return exchange.submit(SingleWrite.of(write, returned)).thenApply(done -> Json.object(json -> {
-                Json.writeMember(json, "Attributes", done.attributes());
-                reports.writeOne(json, write, done.capacity());
-            }));
+            return exchange.submit(SingleWrite.of(write, returned))
+                    .thenApply(done -> Json.object(json -> {
+                        Json.writeMember(json, "Attributes", done.attributes());
+                        reports.writeOne(json, write, done.capacity());
+                    }));
         });
     }
 }

@@ -20,7 +20,9 @@ record WriteReports(ConsumedCapacity.Detail detail, boolean hasCollections) {
     }
 
     static WriteReports read(Parameters request) {
-        return new WriteReports(ConsumedCapacity.Detail.read(request), request.choice("ReturnItemCollectionMetrics", Metrics.NONE) == Metrics.SIZE);
+        return new WriteReports(
+                ConsumedCapacity.Detail.read(request),
+                request.choice("ReturnItemCollectionMetrics", Metrics.NONE) == Metrics.SIZE);
     }
 
     boolean hasCapacity() {
@@ -38,11 +40,15 @@ record WriteReports(ConsumedCapacity.Detail detail, boolean hasCollections) {
         Map<String, Set<Item>> collections = new TreeMap<>();
         for (TableWrite write : writes) {
             if (isReported(write)) {
-                collections.computeIfAbsent(write.table().name(), first -> new LinkedHashSet<>()).add(write.collectionKey());
+                collections
+                        .computeIfAbsent(write.table().name(), first -> new LinkedHashSet<>())
+                        .add(write.collectionKey());
             }
         }
-        Json.Content byTable = Json.object(json ->
-                collections.forEach((table, keys) -> Json.writeMember(json, table, Json.list(keys.stream().map(WriteReports::collection).toList()))));
+        Json.Content byTable = Json.object(json -> collections.forEach((table, keys) -> Json.writeMember(
+                json,
+                table,
+                Json.list(keys.stream().map(WriteReports::collection).toList()))));
         return json -> {
             Json.writeMember(json, "ConsumedCapacity", ConsumedCapacity.answer(parts, detail, form));
             Json.writeMember(json, "ItemCollectionMetrics", collections.isEmpty() ? null : byTable);
@@ -51,7 +57,9 @@ record WriteReports(ConsumedCapacity.Detail detail, boolean hasCollections) {
 
     /** Only a table with a local index has item collections. */
     private boolean isReported(TableWrite write) {
-        return hasCollections && write.changes() && write.table().indexes().stream().anyMatch(index -> !index.global());
+        return hasCollections
+                && write.changes()
+                && write.table().indexes().stream().anyMatch(index -> !index.global());
     }
 
     /** The estimate is not measured. It warns of DynamoDB's limit of 10 GB, and a partition of Quorate should stay within this range. */

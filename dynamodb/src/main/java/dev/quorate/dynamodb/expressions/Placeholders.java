@@ -84,10 +84,14 @@ final class Placeholders {
     }
 
     AttributeValue value(String placeholder) {
-        AttributeValue value = use(values, placeholder, "An expression attribute value used in expression is not defined; attribute value: ");
+        AttributeValue value = use(
+                values,
+                placeholder,
+                "An expression attribute value used in expression is not defined; attribute value: ");
         usedBytes += value.size();
         if (usedBytes > MAX_USED_BYTES) {
-            throw validation("Its values exceed Quorate's limit of " + MAX_USED_BYTES + " bytes if each use of one counts; use large values less often");
+            throw validation("Its values exceed Quorate's limit of " + MAX_USED_BYTES
+                    + " bytes if each use of one counts; use large values less often");
         }
         return value;
     }

@@ -89,7 +89,9 @@ public final class ValueReader {
             throw validation(tooLarge);
         }
         if (++parts > MAX_PARTS) {
-            throw validation("Quorate takes at most " + MAX_PARTS + " values and names in an item, or in the expressions of a call; keep many small elements in a string or a binary instead");
+            throw validation(
+                    "Quorate takes at most " + MAX_PARTS
+                            + " values and names in an item, or in the expressions of a call; keep many small elements in a string or a binary instead");
         }
     }
 

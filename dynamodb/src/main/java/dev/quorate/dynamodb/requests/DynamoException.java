@@ -1,6 +1,5 @@
 package dev.quorate.dynamodb.requests;
 
-import static dev.quorate.dynamodb.requests.DynamoException.invalidParameter;
 import static dev.quorate.dynamodb.requests.DynamoException.validation;
 import static java.util.Objects.requireNonNull;
 
@@ -47,9 +46,7 @@ public final class DynamoException extends RuntimeException {
     /** @param item the old item, if it exists and the request has asked for it */
     public static DynamoException conditionFailed(Json.@Nullable Content item) {
         return new DynamoException(
-                ErrorType.CONDITIONAL_CHECK_FAILED,
-                CancellationReason.CONDITION_FAILED,
-                new OldItem(item));
+                ErrorType.CONDITIONAL_CHECK_FAILED, CancellationReason.CONDITION_FAILED, new OldItem(item));
     }
 
     /** @param reasons one for each action, in their order */

@@ -118,7 +118,8 @@ class ScanTest {
             if (i % 2 == 0) {
                 bucket.delete(all.get(i));
             }
-            assertThat(keys(bucket.scan(SMALL_PAGES.withAfterKey(all.get(i))))).isEqualTo(all.subList(i + 1, all.size()));
+            assertThat(keys(bucket.scan(SMALL_PAGES.withAfterKey(all.get(i)))))
+                    .isEqualTo(all.subList(i + 1, all.size()));
         }
     }
 
@@ -128,12 +129,19 @@ class ScanTest {
         Scan<String> upper = bucket.scan(SMALL_PAGES.withPart(1, 2));
         String firstOfUpper = upper.iterator().next().key();
 
-        assertThat(keys(bucket.scan(SMALL_PAGES.withPart(0, 2).withAfterKey(lower.get(0))))).isEqualTo(lower.subList(1, lower.size()));
-        assertThat(bucket.scan(SMALL_PAGES.withHashRange(new byte[16], upper.lastHash()).withAfterKey(firstOfUpper))).isEmpty();
+        assertThat(keys(bucket.scan(SMALL_PAGES.withPart(0, 2).withAfterKey(lower.get(0)))))
+                .isEqualTo(lower.subList(1, lower.size()));
+        assertThat(bucket.scan(SMALL_PAGES
+                        .withHashRange(new byte[16], upper.lastHash())
+                        .withAfterKey(firstOfUpper)))
+                .isEmpty();
         for (ScanOptions outside : List.of(
-                SMALL_PAGES.withPart(0, 2).withAfterKey(firstOfUpper), SMALL_PAGES.withPart(1, 2).withAfterKey(lower.get(0)))) {
+                SMALL_PAGES.withPart(0, 2).withAfterKey(firstOfUpper),
+                SMALL_PAGES.withPart(1, 2).withAfterKey(lower.get(0)))) {
             assertThatThrownBy(bucket.scan(outside)::readPage)
-                    .isInstanceOfSatisfying(QuorateException.class, refused -> assertThat(refused.details()).containsEntry("field", "afterKey"));
+                    .isInstanceOfSatisfying(
+                            QuorateException.class,
+                            refused -> assertThat(refused.details()).containsEntry("field", "afterKey"));
         }
     }
 

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 class BatchesTest {
-    private static final QuorateException UNAVAILABLE = QuorateException.of(QuorateException.Reason.NOT_ENOUGH_REPLICAS_ALIVE, "refused", false);
+    private static final QuorateException UNAVAILABLE =
+            QuorateException.of(QuorateException.Reason.NOT_ENOUGH_REPLICAS_ALIVE, "refused", false);
 
     private final VirtualCalls calls = new VirtualCalls().withThings();
 
@@ -34,7 +35,9 @@ class BatchesTest {
     }
 
     private static String gets(int count, String settings) {
-        return IntStream.range(0, count).mapToObj(i -> "{" + keyOf(i) + "}").collect(joining(",", "{'RequestItems':{'things':{'Keys':[", "]" + settings + "}}}"));
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{" + keyOf(i) + "}")
+                .collect(joining(",", "{'RequestItems':{'things':{'Keys':[", "]" + settings + "}}}"));
     }
 
     /** Success means that all is stored, and any error but status 500 that nothing is, or ever will be. */
@@ -49,15 +52,21 @@ class BatchesTest {
         long storedAtOnce = storedOf(calls, count);
         calls.loop.runFor(Duration.ofSeconds(1));
         if (answer.status() == 200) {
-            assertThat(storedAtOnce).as("the items that a successful batch has stored").isEqualTo(count);
+            assertThat(storedAtOnce)
+                    .as("the items that a successful batch has stored")
+                    .isEqualTo(count);
             assertThat(answer.body()).isEqualTo(json("{'UnprocessedItems':{}}"));
         } else if (answer.status() != 500) {
-            assertThat(storedOf(calls, count)).as("the items that a refused batch has stored").isZero();
+            assertThat(storedOf(calls, count))
+                    .as("the items that a refused batch has stored")
+                    .isZero();
         }
     }
 
     private static long storedOf(VirtualCalls calls, int count) {
-        return IntStream.range(0, count).filter(i -> calls.store.get(storedKeyOf(i)) != null).count();
+        return IntStream.range(0, count)
+                .filter(i -> calls.store.get(storedKeyOf(i)) != null)
+                .count();
     }
 
     @Test
@@ -100,24 +109,29 @@ class BatchesTest {
 
         assertThat(network.held()).isEqualTo(16);
         network.open();
-        assertThat(calls.await(answer).body()).isEqualTo(json("{'Responses':{'things':[{" + keyOf(99) + "}]},'UnprocessedKeys':{}}"));
+        assertThat(calls.await(answer).body())
+                .isEqualTo(json("{'Responses':{'things':[{" + keyOf(99) + "}]},'UnprocessedKeys':{}}"));
     }
 
     @Test
     @Tag("full")
     void keysBeyondSixteenMegabytesAreLeftForAnotherCall() {
-        IntStream.range(0, 60).forEach(i -> calls.put(i, ",'s':{'S':'" + "x".repeat(400_000) + "'},'hidden':{'N':'1'}"));
-        String settings = ",'ConsistentRead':true,'ProjectionExpression':'sk, #s','ExpressionAttributeNames':{'#s':'s'}";
+        IntStream.range(0, 60)
+                .forEach(i -> calls.put(i, ",'s':{'S':'" + "x".repeat(400_000) + "'},'hidden':{'N':'1'}"));
+        String settings =
+                ",'ConsistentRead':true,'ProjectionExpression':'sk, #s','ExpressionAttributeNames':{'#s':'s'}";
 
         JsonNode first = calls.ok("BatchGetItem", gets(60, settings));
         JsonNode second = calls.ok("BatchGetItem", "{'RequestItems':" + first.get("UnprocessedKeys") + "}");
 
         assertThat(first.at("/Responses/things")).hasSize(41);
         assertThat(second.get("UnprocessedKeys")).isEmpty();
-        assertThat(Stream.of(first, second).flatMap(page -> page.at("/Responses/things").valueStream()))
+        assertThat(Stream.of(first, second)
+                        .flatMap(page -> page.at("/Responses/things").valueStream()))
                 .allMatch(item -> item.size() == 2)
                 .extracting(item -> item.at("/sk/S").asInt())
-                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, 60).boxed().toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, 60).boxed().toList());
     }
 
     @Test
@@ -130,7 +144,8 @@ class BatchesTest {
 
     @Test
     void itemsThatOutgrowTheirRequestCountAgainstTheGatewaysMemory() {
-        String longNumbers = Stream.generate(() -> "{'N':'1E125'}").limit(1000).collect(joining(",", ",'l':{'L':[", "]}"));
+        String longNumbers =
+                Stream.generate(() -> "{'N':'1E125'}").limit(1000).collect(joining(",", ",'l':{'L':[", "]}"));
         Budget requests = calls.resources.requests();
         long takenBytes = requests.limitBytes() - 500_000;
         requests.take(takenBytes);

@@ -16,8 +16,29 @@ import tools.jackson.databind.node.ObjectNode;
 /** Random calls of which any part is replaced, added or damaged get an answer of DynamoDB's, and never an internal error. */
 class CallsFuzzTest {
     private static final List<String> STRANGERS = List.of(
-            "null", "true", "0", "-1", "1e400", "2147483648", "0.5", "\"\"", "\"x\"", "\"\\ud800\"", "\"arn:\"", "[]", "[null]", "[[]]", "[{}]", "{}", "{\"\":{}}",
-            "{\"S\":null}", "{\"S\":\"\"}", "{\"N\":\"1e999999999999\"}", "{\"L\":[]}", "\"" + "(".repeat(4000) + "\"", "\"l[99999999999]\"");
+            "null",
+            "true",
+            "0",
+            "-1",
+            "1e400",
+            "2147483648",
+            "0.5",
+            "\"\"",
+            "\"x\"",
+            "\"\\ud800\"",
+            "\"arn:\"",
+            "[]",
+            "[null]",
+            "[[]]",
+            "[{}]",
+            "{}",
+            "{\"\":{}}",
+            "{\"S\":null}",
+            "{\"S\":\"\"}",
+            "{\"N\":\"1e999999999999\"}",
+            "{\"L\":[]}",
+            "\"" + "(".repeat(4000) + "\"",
+            "\"l[99999999999]\"");
 
     @Test
     void noRequestGivesAnInternalError() {
@@ -33,7 +54,9 @@ class CallsFuzzTest {
 
                 Answer answer = gateway.call(random.nextInt(20) == 0 ? other.operation() : call.operation(), body);
 
-                assertThat(answer.status()).withFailMessage(() -> new String(body, UTF_8) + " gets " + answer).isIn(200, 400);
+                assertThat(answer.status())
+                        .withFailMessage(() -> new String(body, UTF_8) + " gets " + answer)
+                        .isIn(200, 400);
             }
             assertThat(gateway.resources.requests().usedBytes()).isZero();
         });
@@ -43,24 +66,30 @@ class CallsFuzzTest {
         for (int changes = random.nextInt(3); changes > 0; changes--) {
             JsonNode parent = anyContainer(body, random);
             JsonNode source = anyContainer(donor, random);
-            JsonNode stranger = random.nextBoolean() ? source.deepCopy() : Answer.JSON.readTree(STRANGERS.get(random.nextInt(STRANGERS.size())));
+            JsonNode stranger = random.nextBoolean()
+                    ? source.deepCopy()
+                    : Answer.JSON.readTree(STRANGERS.get(random.nextInt(STRANGERS.size())));
             if (parent instanceof ArrayNode array) {
                 array.insert(random.nextInt(array.size() + 1), stranger);
             } else if (source.isObject() && random.nextInt(4) == 0) {
                 ((ObjectNode) parent).setAll((ObjectNode) source.deepCopy());
             } else if (!parent.isEmpty()) {
-                ((ObjectNode) parent).set(List.copyOf(parent.propertyNames()).get(random.nextInt(parent.size())), stranger);
+                ((ObjectNode) parent)
+                        .set(List.copyOf(parent.propertyNames()).get(random.nextInt(parent.size())), stranger);
             }
         }
         byte[] bytes = Answer.JSON.writeValueAsBytes(body);
         if (random.nextInt(4) == 0) {
-            bytes[random.nextInt(bytes.length)] = random.nextBoolean() ? (byte) random.nextInt(256) : bytes[random.nextInt(bytes.length)];
+            bytes[random.nextInt(bytes.length)] =
+                    random.nextBoolean() ? (byte) random.nextInt(256) : bytes[random.nextInt(bytes.length)];
         }
         return bytes;
     }
 
     private static JsonNode anyContainer(JsonNode node, Random random) {
         List<JsonNode> inner = node.valueStream().filter(JsonNode::isContainer).toList();
-        return inner.isEmpty() || random.nextInt(3) == 0 ? node : anyContainer(inner.get(random.nextInt(inner.size())), random);
+        return inner.isEmpty() || random.nextInt(3) == 0
+                ? node
+                : anyContainer(inner.get(random.nextInt(inner.size())), random);
     }
 }

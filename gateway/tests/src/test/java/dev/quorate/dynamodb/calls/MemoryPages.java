@@ -52,20 +52,28 @@ public final class MemoryPages implements Pages {
         Predicate<Entry> within = entry -> entry.key().startsWith(range.prefix())
                 && (range.start() == null || BYTES.compare(entry.key(), range.start()) >= 0)
                 && (range.end() == null || BYTES.compare(entry.key(), range.end()) < 0);
-        return cursor(bucket, within, Comparator.comparing(Entry::key, BYTES), reverse, after == null ? null : new Entry(after, null));
+        return cursor(
+                bucket,
+                within,
+                Comparator.comparing(Entry::key, BYTES),
+                reverse,
+                after == null ? null : new Entry(after, null));
     }
 
     @Override
     public Cursor queryIndex(String bucket, String name, KeyRange range, boolean reverse, Position after) {
         Index index = indexes.apply(bucket, name);
         if (index == null || !index.getReady()) {
-            return (entries, timeout) -> CompletableFuture.failedFuture(new Refusal(Refusal.Kind.NO_BUCKET, "INDEX_NOT_FOUND", "no such index"));
+            return (entries, timeout) -> CompletableFuture.failedFuture(
+                    new Refusal(Refusal.Kind.NO_BUCKET, "INDEX_NOT_FOUND", "no such index"));
         }
         KeySchema keys = new KeySchema(attributesOf(index.getPartitionList()), attributesOf(index.getSortList()));
         Map<Value, Item> parsed = new HashMap<>();
-        Function<Entry, Item> item = entry -> parsed.computeIfAbsent(entry.value(), value -> Item.fromStored(value.bytes()));
-        Comparator<Entry> order = (first, second) ->
-                Arrays.compare(keys.valuesOf(item.apply(first)).toArray(AttributeValue.Scalar[]::new), keys.valuesOf(item.apply(second)).toArray(AttributeValue.Scalar[]::new));
+        Function<Entry, Item> item =
+                entry -> parsed.computeIfAbsent(entry.value(), value -> Item.fromStored(value.bytes()));
+        Comparator<Entry> order = (first, second) -> Arrays.compare(
+                keys.valuesOf(item.apply(first)).toArray(AttributeValue.Scalar[]::new),
+                keys.valuesOf(item.apply(second)).toArray(AttributeValue.Scalar[]::new));
         return cursor(
                 bucket,
                 entry -> keys.fits(item.apply(entry)) && range.contains(keys.valuesOf(item.apply(entry))),
@@ -76,26 +84,32 @@ public final class MemoryPages implements Pages {
 
     @Override
     public Cursor scan(String bucket, Segment segment, ByteString after) {
-        Predicate<Entry> within = entry -> BYTES.compare(hashOf(entry.key()), ByteString.copyFrom(segment.firstHash())) >= 0
-                && BYTES.compare(hashOf(entry.key()), ByteString.copyFrom(segment.lastHash())) <= 0;
+        Predicate<Entry> within =
+                entry -> BYTES.compare(hashOf(entry.key()), ByteString.copyFrom(segment.firstHash())) >= 0
+                        && BYTES.compare(hashOf(entry.key()), ByteString.copyFrom(segment.lastHash())) <= 0;
         Entry start = after == null ? null : new Entry(after, null);
         return start != null && !within.test(start)
                 ? (entries, timeout) -> CompletableFuture.failedFuture(segment.foreignStart())
                 : cursor(bucket, within, Comparator.comparing(entry -> hashOf(entry.key()), BYTES), false, start);
     }
 
-    private Cursor cursor(String bucket, Predicate<Entry> within, Comparator<Entry> ascending, boolean reverse, Entry after) {
+    private Cursor cursor(
+            String bucket, Predicate<Entry> within, Comparator<Entry> ascending, boolean reverse, Entry after) {
         Comparator<Entry> order = reverse ? ascending.reversed() : ascending;
         Entry[] last = {after};
         return (entries, timeout) -> store.network.carry(false, List.of(Key.of(bucket, "")), () -> {
             Iterator<Entry> rest = store.keys().stream()
                     .filter(key -> key.bucket().equals(bucket))
                     .map(key -> new Entry(ByteString.copyFrom(key.name()), store.get(key)))
-                    .filter(entry -> entry.value() != null && within.test(entry) && (last[0] == null || order.compare(entry, last[0]) > 0))
+                    .filter(entry -> entry.value() != null
+                            && within.test(entry)
+                            && (last[0] == null || order.compare(entry, last[0]) > 0))
                     .sorted(order)
                     .iterator();
             List<byte[]> page = new ArrayList<>();
-            for (long bytes = 0; rest.hasNext() && page.size() < Math.min(entries, pageEntries) && bytes < MAX_PAGE_BYTES; bytes += last[0].value().bytes().length) {
+            for (long bytes = 0;
+                    rest.hasNext() && page.size() < Math.min(entries, pageEntries) && bytes < MAX_PAGE_BYTES;
+                    bytes += last[0].value().bytes().length) {
                 last[0] = rest.next();
                 page.add(last[0].value().bytes().clone());
             }
@@ -107,7 +121,8 @@ public final class MemoryPages implements Pages {
     private static List<KeyAttribute> attributesOf(List<Index.Field> fields) {
         return fields.stream()
                 .map(field -> field.getPath().split("/"))
-                .map(path -> new KeyAttribute(path[1].replace("~1", "/").replace("~0", "~"), AttributeType.valueOf(path[2])))
+                .map(path ->
+                        new KeyAttribute(path[1].replace("~1", "/").replace("~0", "~"), AttributeType.valueOf(path[2])))
                 .toList();
     }
 
@@ -115,7 +130,12 @@ public final class MemoryPages implements Pages {
     private static ByteString hashOf(ByteString key) {
         int separator = key.toString(StandardCharsets.ISO_8859_1).indexOf(KeyFormat.SEPARATOR);
         byte[] hash = Sha256.digest().digest(key.toByteArray());
-        System.arraycopy(Sha256.digest().digest((separator < 0 ? key : key.substring(0, separator)).toByteArray()), 0, hash, 0, 4);
+        System.arraycopy(
+                Sha256.digest().digest((separator < 0 ? key : key.substring(0, separator)).toByteArray()),
+                0,
+                hash,
+                0,
+                4);
         return ByteString.copyFrom(hash, 0, 16);
     }
 }

@@ -21,14 +21,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 class QueriesTest {
-    private static final String QUERY = "'TableName':'things','KeyConditionExpression':'pk = :p','ExpressionAttributeValues':{':p':{'S':'p'}}";
+    private static final String QUERY =
+            "'TableName':'things','KeyConditionExpression':'pk = :p','ExpressionAttributeValues':{':p':{'S':'p'}}";
 
     private final VirtualCalls calls = new VirtualCalls().withThings();
 
     private List<JsonNode> pagesOf(String operation, String members) {
         List<JsonNode> pages = new ArrayList<>(List.of(calls.ok(operation, "{" + members + "}")));
         while (pages.get(pages.size() - 1).has("LastEvaluatedKey")) {
-            pages.add(calls.ok(operation, "{" + members + ",'ExclusiveStartKey':" + pages.get(pages.size() - 1).get("LastEvaluatedKey") + "}"));
+            pages.add(calls.ok(
+                    operation,
+                    "{" + members + ",'ExclusiveStartKey':"
+                            + pages.get(pages.size() - 1).get("LastEvaluatedKey") + "}"));
         }
         return pages;
     }
@@ -37,7 +41,8 @@ class QueriesTest {
         calls.store.network = new MemoryStore.Network() {
             @Override
             public <T> CompletableFuture<T> carry(boolean isWrite, List<Key> keys, Supplier<T> effect) {
-                return CompletableFuture.supplyAsync(effect, task -> calls.loop.after(keys.get(0).name().length == 0 ? delay.toNanos() : 0, task));
+                return CompletableFuture.supplyAsync(
+                        effect, task -> calls.loop.after(keys.get(0).name().length == 0 ? delay.toNanos() : 0, task));
             }
         };
     }
@@ -47,7 +52,8 @@ class QueriesTest {
         IntStream.range(0, 10).forEach(i -> calls.put(i, i == 1 ? ",'n':{'N':'1'}" : ""));
         calls.pages.pageEntries = 2;
 
-        List<JsonNode> pages = pagesOf("Query", QUERY + ",'Limit':5,'FilterExpression':'attribute_exists(n)','Select':'COUNT'");
+        List<JsonNode> pages =
+                pagesOf("Query", QUERY + ",'Limit':5,'FilterExpression':'attribute_exists(n)','Select':'COUNT'");
 
         assertThat(pages)
                 .containsExactly(
@@ -60,16 +66,21 @@ class QueriesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", ",'Select':'COUNT'", ",'ProjectionExpression':'sk'"})
     void aPageEndsWithTheItemThatReachesOneMegabyteAsDynamoDbCountsIt(String members) {
-        IntStream.range(10, 25).forEach(i -> calls.put(i, ",'b':{'B':'" + Base64.getEncoder().encodeToString(new byte[100_000]) + "'}"));
+        IntStream.range(10, 25)
+                .forEach(i ->
+                        calls.put(i, ",'b':{'B':'" + Base64.getEncoder().encodeToString(new byte[100_000]) + "'}"));
 
-        assertThat(pagesOf("Query", QUERY + members)).extracting(page -> page.get("Count").asInt()).containsExactly(11, 4);
+        assertThat(pagesOf("Query", QUERY + members))
+                .extracting(page -> page.get("Count").asInt())
+                .containsExactly(11, 4);
     }
 
     @Test
     void onlyProjectedAttributesCountTowardsThePageOfAnIndex() {
         IntStream.range(0, 5).forEach(i -> calls.put(i, ",'tag':{'S':'t'},'s':{'S':'" + "x".repeat(400_000) + "'}"));
 
-        JsonNode page = calls.ok("Scan", "{'TableName':'things','IndexName':'by-tag','ReturnConsumedCapacity':'TOTAL'}");
+        JsonNode page =
+                calls.ok("Scan", "{'TableName':'things','IndexName':'by-tag','ReturnConsumedCapacity':'TOTAL'}");
 
         assertThat(page.get("Items")).hasSize(5).allMatch(item -> !item.has("s"));
         assertThat(page.at("/ConsumedCapacity/CapacityUnits").asDouble()).isEqualTo(0.5);
@@ -77,10 +88,14 @@ class QueriesTest {
 
     @Test
     void aGlobalIndexRefusesAttributesThatItDoesNotProject() {
-        String query = "{'TableName':'things','IndexName':'by-tag','KeyConditionExpression':'tag = :t','ExpressionAttributeValues':{':t':{'S':'t'}},";
+        String query =
+                "{'TableName':'things','IndexName':'by-tag','KeyConditionExpression':'tag = :t','ExpressionAttributeValues':{':t':{'S':'t'}},";
 
-        assertThat(calls.call("Query", query + "'ProjectionExpression':'sk, n'}").message()).endsWith("Global secondary index by-tag does not project [n]");
-        assertThat(calls.call("Query", query + "'FilterExpression':'n = :t'}").message()).endsWith("does not project one or more filter attributes: [n]");
+        assertThat(calls.call("Query", query + "'ProjectionExpression':'sk, n'}")
+                        .message())
+                .endsWith("Global secondary index by-tag does not project [n]");
+        assertThat(calls.call("Query", query + "'FilterExpression':'n = :t'}").message())
+                .endsWith("does not project one or more filter attributes: [n]");
     }
 
     @Test
@@ -91,9 +106,16 @@ class QueriesTest {
                  'KeySchema':[{'AttributeName':'pk','KeyType':'HASH'},{'AttributeName':'sk','KeyType':'RANGE'}],
                  'LocalSecondaryIndexes':[{'IndexName':'by-n','Projection':{'ProjectionType':'KEYS_ONLY'},
                    'KeySchema':[{'AttributeName':'pk','KeyType':'HASH'},{'AttributeName':'n','KeyType':'RANGE'}]}]}""");
-        IntStream.of(10, 9).forEach(n -> calls.ok("PutItem", "{'TableName':'local','Item':{" + keyOf(n) + ",'n':{'N':'" + n + "'},'s':{'S':'of " + n + "'}}}"));
+        IntStream.of(10, 9)
+                .forEach(n -> calls.ok(
+                        "PutItem",
+                        "{'TableName':'local','Item':{" + keyOf(n) + ",'n':{'N':'" + n + "'},'s':{'S':'of " + n
+                                + "'}}}"));
 
-        JsonNode page = calls.ok("Query", "{" + QUERY.replace("things", "local") + ",'IndexName':'by-n','ProjectionExpression':'s','ReturnConsumedCapacity':'TOTAL'}");
+        JsonNode page = calls.ok(
+                "Query",
+                "{" + QUERY.replace("things", "local")
+                        + ",'IndexName':'by-n','ProjectionExpression':'s','ReturnConsumedCapacity':'TOTAL'}");
 
         assertThat(page.get("Items")).isEqualTo(json("[{'s':{'S':'of 9'}},{'s':{'S':'of 10'}}]"));
         assertThat(page.at("/ConsumedCapacity/CapacityUnits").asDouble()).isEqualTo(1.5);
@@ -105,7 +127,9 @@ class QueriesTest {
         calls.pages.pageEntries = 1;
         delayEachPageBy(Duration.ofSeconds(9));
 
-        assertThat(pagesOf("Query", QUERY)).extracting(page -> page.get("Count").asInt()).containsExactly(3, 2);
+        assertThat(pagesOf("Query", QUERY))
+                .extracting(page -> page.get("Count").asInt())
+                .containsExactly(3, 2);
         calls.pages.pageEntries = 0;
         assertThat(calls.call("Query", "{" + QUERY + "}").error()).isEqualTo("ThrottlingException");
     }
@@ -119,7 +143,8 @@ class QueriesTest {
         List<JsonNode> pages = pagesOf("Scan", "'TableName':'things','IndexName':'by-tag'");
 
         assertThat(pages).hasSize(4);
-        assertThat(pages.stream().flatMap(page -> page.get("Items").valueStream())).containsExactly(calls.stored(7));
+        assertThat(pages.stream().flatMap(page -> page.get("Items").valueStream()))
+                .containsExactly(calls.stored(7));
     }
 
     @Test
@@ -154,7 +179,11 @@ class QueriesTest {
     void aStartingKeyOfAnotherSegmentIsRefused() {
         calls.put("a", "");
 
-        assertThat(IntStream.range(0, 3).mapToObj(i -> calls.call("Scan", "{'TableName':'things','TotalSegments':3,'Segment':" + i + ",'ExclusiveStartKey':{" + keyOf("a") + "}}")))
+        assertThat(IntStream.range(0, 3)
+                        .mapToObj(i -> calls.call(
+                                "Scan",
+                                "{'TableName':'things','TotalSegments':3,'Segment':" + i + ",'ExclusiveStartKey':{"
+                                        + keyOf("a") + "}}")))
                 .filteredOn(answer -> answer.message().contains("Please use ExclusiveStartKey with correct Segment"))
                 .hasSize(2);
     }
@@ -166,7 +195,8 @@ class QueriesTest {
         assertThat(new Pages.Segment(total - 1, total).lastHash()).containsOnly(-1);
         for (int number = Math.max(1, total - 10); number < total; number++) {
             BigInteger first = new BigInteger(1, new Pages.Segment(number, total).firstHash());
-            assertThat(new BigInteger(1, new Pages.Segment(number - 1, total).lastHash())).isEqualTo(first.subtract(BigInteger.ONE));
+            assertThat(new BigInteger(1, new Pages.Segment(number - 1, total).lastHash()))
+                    .isEqualTo(first.subtract(BigInteger.ONE));
             assertThat(first.getLowestSetBit()).isGreaterThanOrEqualTo(96);
         }
     }

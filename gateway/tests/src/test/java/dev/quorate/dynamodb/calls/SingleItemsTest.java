@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SingleItemsTest {
     private static final String OF_A = "'TableName':'things','Key':{" + keyOf("a") + "}";
-    private static final String ADD_ONE = "{" + OF_A + ",'UpdateExpression':'ADD n :one','ExpressionAttributeValues':{':one':{'N':'1'}},'ReturnValues':'UPDATED_NEW'}";
+    private static final String ADD_ONE = "{" + OF_A
+            + ",'UpdateExpression':'ADD n :one','ExpressionAttributeValues':{':one':{'N':'1'}},'ReturnValues':'UPDATED_NEW'}";
 
     private final VirtualCalls calls = new VirtualCalls().withThings();
 
@@ -30,7 +31,8 @@ class SingleItemsTest {
         calls.store.put(storedKeyOf("a"), new Value("{\"n\":{\"N\":\"1.50\"}}".getBytes(UTF_8), Value.NEVER));
 
         assertThat(calls.ok("GetItem", "{" + OF_A + "}")).isEqualTo(json("{'Item':{'n':{'N':'1.50'}}}"));
-        assertThat(calls.ok("GetItem", "{" + OF_A + ",'ProjectionExpression':'n'}")).isEqualTo(json("{'Item':{'n':{'N':'1.5'}}}"));
+        assertThat(calls.ok("GetItem", "{" + OF_A + ",'ProjectionExpression':'n'}"))
+                .isEqualTo(json("{'Item':{'n':{'N':'1.5'}}}"));
     }
 
     @Test
@@ -46,10 +48,15 @@ class SingleItemsTest {
     void waitingUpdatesOfOneItemShareAWriteAndEachSeesItsOwnResult() {
         int writesBefore = calls.store.writes.get();
 
-        List<CompletableFuture<Answer>> answers = Stream.generate(() -> calls.start("UpdateItem", ADD_ONE)).limit(256).toList();
+        List<CompletableFuture<Answer>> answers = Stream.generate(() -> calls.start("UpdateItem", ADD_ONE))
+                .limit(256)
+                .toList();
 
-        assertThat(answers.stream().map(answer -> calls.await(answer).body().at("/Attributes/n/N").asInt()))
-                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 256).boxed().toList());
+        assertThat(answers.stream()
+                        .map(answer ->
+                                calls.await(answer).body().at("/Attributes/n/N").asInt()))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.rangeClosed(1, 256).boxed().toList());
         assertThat(calls.store.writes.get() - writesBefore).isEqualTo(1);
     }
 
@@ -57,7 +64,10 @@ class SingleItemsTest {
     void aFalseConditionReturnsTheItemIfAskedAndWritesNothing() {
         calls.put("a", ",'n':{'N':'1'}");
 
-        Answer answer = calls.call("DeleteItem", "{" + OF_A + ",'ConditionExpression':'attribute_not_exists(n)','ReturnValuesOnConditionCheckFailure':'ALL_OLD'}");
+        Answer answer = calls.call(
+                "DeleteItem",
+                "{" + OF_A
+                        + ",'ConditionExpression':'attribute_not_exists(n)','ReturnValuesOnConditionCheckFailure':'ALL_OLD'}");
 
         assertThat(answer.error()).isEqualTo("ConditionalCheckFailedException");
         assertThat(answer.body().get("Item")).isEqualTo(calls.stored("a"));
@@ -65,7 +75,9 @@ class SingleItemsTest {
 
     @Test
     void eachWriteStatesTheExpiryOfItsTtlAttribute() {
-        calls.ok("UpdateTimeToLive", "{'TableName':'things','TimeToLiveSpecification':{'AttributeName':'n','Enabled':true}}");
+        calls.ok(
+                "UpdateTimeToLive",
+                "{'TableName':'things','TimeToLiveSpecification':{'AttributeName':'n','Enabled':true}}");
         long soon = calls.loop.wallMillis() / 1000 + 100;
 
         calls.put("a", ",'n':{'N':'" + soon + "'}");
@@ -87,7 +99,8 @@ class SingleItemsTest {
         "RIGHT_MISSING, false, 400, AccessDeniedException"
     })
     void theErrorSaysWhetherARetryIsSafe(QuorateException.Reason reason, boolean unknown, int status, String error) {
-        calls.store.network = RefusingNetwork.ofWrites(storedKeyOf("a"), QuorateException.of(reason, "the cause", unknown));
+        calls.store.network =
+                RefusingNetwork.ofWrites(storedKeyOf("a"), QuorateException.of(reason, "the cause", unknown));
 
         Answer answer = calls.call("UpdateItem", ADD_ONE);
 
@@ -109,14 +122,21 @@ class SingleItemsTest {
     void anItemBeyondTheNodesLimitNamesTheSetting() {
         calls.store.recordLimitBytes = 1000;
 
-        Answer answer = calls.call("PutItem", "{'TableName':'things','Item':{" + keyOf("a") + ",'s':{'S':'" + "x".repeat(1000) + "'}}}");
+        Answer answer = calls.call(
+                "PutItem", "{'TableName':'things','Item':{" + keyOf("a") + ",'s':{'S':'" + "x".repeat(1000) + "'}}}");
 
         assertThat(answer.error()).isEqualTo("ValidationException");
         assertThat(answer.message()).contains("replication.maxRecord");
     }
 
     @ParameterizedTest
-    @CsvSource({"ExecuteStatement, PartiQL", "GetRecords, kvctl watch", "CreateBackup, kvctl backup", "ImportTable, kvctl import", "Frobnicate, does not know"})
+    @CsvSource({
+        "ExecuteStatement, PartiQL",
+        "GetRecords, kvctl watch",
+        "CreateBackup, kvctl backup",
+        "ImportTable, kvctl import",
+        "Frobnicate, does not know"
+    })
     void anOperationThatIsNotServedIsRefusedByName(String operation, String advice) {
         Answer answer = calls.call(operation, "{}");
 
@@ -128,7 +148,10 @@ class SingleItemsTest {
     void aConditionThatWouldSearchALargeValueAgainAndAgainIsRefused() {
         String condition = String.join(" OR ", Collections.nCopies(100, "contains(:v, s)"));
 
-        Answer answer = calls.call("DeleteItem", "{" + OF_A + ",'ConditionExpression':'" + condition + "','ExpressionAttributeValues':{':v':{'S':'" + "x".repeat(100_000) + "'}}}");
+        Answer answer = calls.call(
+                "DeleteItem",
+                "{" + OF_A + ",'ConditionExpression':'" + condition + "','ExpressionAttributeValues':{':v':{'S':'"
+                        + "x".repeat(100_000) + "'}}}");
 
         assertThat(answer.message()).contains("8388608 bytes if each use of one counts");
     }
@@ -137,14 +160,18 @@ class SingleItemsTest {
     void valuesThatCountAlmostNothingHaveALimitOfTheirNumber() {
         String list = String.join(",", Collections.nCopies(270_000, "{'S':''}"));
 
-        Answer answer = calls.call("DeleteItem", "{" + OF_A + ",'ConditionExpression':'l = :v','ExpressionAttributeValues':{':v':{'L':[" + list + "]}}}");
+        Answer answer = calls.call(
+                "DeleteItem",
+                "{" + OF_A + ",'ConditionExpression':'l = :v','ExpressionAttributeValues':{':v':{'L':[" + list
+                        + "]}}}");
 
         assertThat(answer.message()).contains("at most 262144 values");
     }
 
     @Test
     void aParameterThatNoCallReadsIsRefusedByName() {
-        Answer answer = calls.call("PutItem", "{'TableName':'things','Item':{" + keyOf("a") + "},'UpdateExpression':'REMOVE n'}");
+        Answer answer = calls.call(
+                "PutItem", "{'TableName':'things','Item':{" + keyOf("a") + "},'UpdateExpression':'REMOVE n'}");
 
         assertThat(answer.message()).contains("does not support the parameter UpdateExpression");
         assertThat(calls.store.keys()).doesNotContain(storedKeyOf("a"));

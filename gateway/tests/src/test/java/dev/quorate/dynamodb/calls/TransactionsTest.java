@@ -29,11 +29,13 @@ class TransactionsTest {
     private final VirtualCalls calls = new VirtualCalls().withThings();
 
     private static String add(Object sortKey, int amount) {
-        return "{'Update':{'TableName':'things','Key':{" + keyOf(sortKey) + "},'UpdateExpression':'ADD n :n','ExpressionAttributeValues':{':n':{'N':'" + amount + "'}}}}";
+        return "{'Update':{'TableName':'things','Key':{" + keyOf(sortKey)
+                + "},'UpdateExpression':'ADD n :n','ExpressionAttributeValues':{':n':{'N':'" + amount + "'}}}}";
     }
 
     private static String create(Object sortKey) {
-        return "{'Put':{'TableName':'things','Item':{" + keyOf(sortKey) + "},'ConditionExpression':'attribute_not_exists(pk)'}}";
+        return "{'Put':{'TableName':'things','Item':{" + keyOf(sortKey)
+                + "},'ConditionExpression':'attribute_not_exists(pk)'}}";
     }
 
     private static String put(Object sortKey, String attributes) {
@@ -59,7 +61,8 @@ class TransactionsTest {
     private static CompletableFuture<List<Answer>> inTurn(int count, IntFunction<CompletableFuture<Answer>> call) {
         CompletableFuture<List<Answer>> all = completedFuture(new ArrayList<>());
         for (int i = 0; i < count; i++) {
-            all = all.thenCompose(answers -> call.apply(answers.size()).thenApply(answers::add).thenApply(added -> answers));
+            all = all.thenCompose(answers ->
+                    call.apply(answers.size()).thenApply(answers::add).thenApply(added -> answers));
         }
         return all;
     }
@@ -77,8 +80,13 @@ class TransactionsTest {
             first.loop.runFor(Duration.ofNanos(random.nextLong(5_000_000)));
             Answer repetition = second.call("TransactWriteItems", request);
 
-            assertThat(List.of(first.await(attempt), repetition)).as("the errors of two attempts with one token").extracting(Answer::error).containsOnly("");
-            assertThat(first.stored("total").at("/n/N").asInt()).as("the commits of all tokens").isEqualTo(order + 1);
+            assertThat(List.of(first.await(attempt), repetition))
+                    .as("the errors of two attempts with one token")
+                    .extracting(Answer::error)
+                    .containsOnly("");
+            assertThat(first.stored("total").at("/n/N").asInt())
+                    .as("the commits of all tokens")
+                    .isEqualTo(order + 1);
         }
     }
 
@@ -95,12 +103,21 @@ class TransactionsTest {
             int writesBefore = gateway.store.writes.get();
 
             List<CompletableFuture<List<Answer>>> clients = IntStream.range(0, 16)
-                    .mapToObj(client -> inTurn(25, i -> gateway.start("TransactWriteItems", transaction(client + "-" + i, add("total", 1), create(client + "-" + i)))))
+                    .mapToObj(client -> inTurn(
+                            25,
+                            i -> gateway.start(
+                                    "TransactWriteItems",
+                                    transaction(client + "-" + i, add("total", 1), create(client + "-" + i)))))
                     .toList();
 
-            assertThat(clients.stream().flatMap(client -> gateway.await(client).stream())).extracting(Answer::error).hasSize(400).containsOnly("");
+            assertThat(clients.stream().flatMap(client -> gateway.await(client).stream()))
+                    .extracting(Answer::error)
+                    .hasSize(400)
+                    .containsOnly("");
             assertThat(gateway.stored("total").at("/n/N").asInt()).isEqualTo(400);
-            assertThat(gateway.store.writes.get() - writesBefore).as("commits, which waiting transactions share").isLessThan(100);
+            assertThat(gateway.store.writes.get() - writesBefore)
+                    .as("commits, which waiting transactions share")
+                    .isLessThan(100);
         });
     }
 
@@ -111,18 +128,32 @@ class TransactionsTest {
             List<VirtualCalls> gateways = List.of(first, first.another(seed));
             Random random = new Random(seed);
             first.store.network = new FaultyNetwork(first.loop, random);
-            String audit = IntStream.range(0, 3).mapToObj(i -> "{'Get':{'TableName':'things','Key':{" + keyOf(i) + "}}}").collect(joining(",", "{'TransactItems':[", "]}"));
+            String audit = IntStream.range(0, 3)
+                    .mapToObj(i -> "{'Get':{'TableName':'things','Key':{" + keyOf(i) + "}}}")
+                    .collect(joining(",", "{'TransactItems':[", "]}"));
 
             List<CompletableFuture<List<Answer>>> clients = IntStream.range(0, 4)
-                    .mapToObj(client -> inTurn(10, i -> untilCertain(gateways, random, transaction(client + "-" + i, add(i % 3, -5), add((i + 1) % 3, 5), add("count", 1)))))
+                    .mapToObj(client -> inTurn(
+                            10,
+                            i -> untilCertain(
+                                    gateways,
+                                    random,
+                                    transaction(
+                                            client + "-" + i, add(i % 3, -5), add((i + 1) % 3, 5), add("count", 1)))))
                     .toList();
-            List<Answer> audits = first.await(inTurn(30, i -> gateways.get(i % 2).start("TransactGetItems", audit)));
+            List<Answer> audits =
+                    first.await(inTurn(30, i -> gateways.get(i % 2).start("TransactGetItems", audit)));
 
             clients.forEach(first::await);
             first.loop.runFor(Duration.ofSeconds(1));
             assertThat(audits.stream().filter(answer -> answer.status() == 200))
                     .isNotEmpty()
-                    .allMatch(answer -> answer.body().get("Responses").valueStream().mapToInt(each -> each.at("/Item/n/N").asInt(0)).sum() == 0);
+                    .allMatch(answer -> answer.body()
+                                    .get("Responses")
+                                    .valueStream()
+                                    .mapToInt(each -> each.at("/Item/n/N").asInt(0))
+                                    .sum()
+                            == 0);
             assertThat(first.stored("count").at("/n/N").asInt()).isEqualTo(40);
         });
     }
@@ -130,7 +161,8 @@ class TransactionsTest {
     private static CompletableFuture<Answer> untilCertain(List<VirtualCalls> gateways, Random random, String request) {
         return gateways.get(random.nextInt(gateways.size()))
                 .start("TransactWriteItems", request)
-                .thenCompose(answer -> answer.status() == 200 ? completedFuture(answer) : untilCertain(gateways, random, request));
+                .thenCompose(answer ->
+                        answer.status() == 200 ? completedFuture(answer) : untilCertain(gateways, random, request));
     }
 
     @Test
@@ -138,7 +170,9 @@ class TransactionsTest {
         calls.ok("TransactWriteItems", transaction("t", add("a", 1)));
         calls.loop.runFor(Duration.ofSeconds(599));
 
-        assertThat(calls.call("TransactWriteItems", transaction("t", add("a", 2))).error()).isEqualTo("IdempotentParameterMismatchException");
+        assertThat(calls.call("TransactWriteItems", transaction("t", add("a", 2)))
+                        .error())
+                .isEqualTo("IdempotentParameterMismatchException");
         calls.loop.runFor(Duration.ofSeconds(1));
         calls.ok("TransactWriteItems", transaction("t", add("a", 2)));
         assertThat(calls.stored("a").at("/n/N").asInt()).isEqualTo(3);
@@ -151,7 +185,10 @@ class TransactionsTest {
         calls.ok("TransactWriteItems", transaction("t", put("a", set + list)));
 
         calls.ok("TransactWriteItems", transaction("t", put("a", list + ",'ss':{'SS':['y','x']}")));
-        assertThat(calls.call("TransactWriteItems", transaction("t", put("a", set + ",'l':{'L':[{'N':'2'},{'N':'1'}]}"))).error())
+        assertThat(calls.call(
+                                "TransactWriteItems",
+                                transaction("t", put("a", set + ",'l':{'L':[{'N':'2'},{'N':'1'}]}")))
+                        .error())
                 .isEqualTo("IdempotentParameterMismatchException");
     }
 
@@ -159,8 +196,12 @@ class TransactionsTest {
     void aCancelledTransactionLeavesItsTokenUnused() {
         calls.put("a", "");
 
-        assertThat(calls.call("TransactWriteItems", transaction("t", add("b", 1), create("a"))).body().get("CancellationReasons"))
-                .isEqualTo(json("[{'Code':'None'},{'Code':'ConditionalCheckFailed','Message':'The conditional request failed'}]"));
+        assertThat(calls.call("TransactWriteItems", transaction("t", add("b", 1), create("a")))
+                        .body()
+                        .get("CancellationReasons"))
+                .isEqualTo(
+                        json(
+                                "[{'Code':'None'},{'Code':'ConditionalCheckFailed','Message':'The conditional request failed'}]"));
         calls.ok("TransactWriteItems", transaction("t", add("b", 2)));
         assertThat(calls.stored("b").at("/n/N").asInt()).isEqualTo(2);
     }
@@ -190,16 +231,23 @@ class TransactionsTest {
         IntStream.range(0, 11).forEach(i -> calls.put(i, large));
 
         for (IntFunction<String> action : List.<IntFunction<String>>of(i -> put(i, large), i -> add(i, 1))) {
-            Answer answer = calls.call("TransactWriteItems", transaction("t", IntStream.range(0, 11).mapToObj(action).toArray(String[]::new)));
+            Answer answer = calls.call(
+                    "TransactWriteItems",
+                    transaction("t", IntStream.range(0, 11).mapToObj(action).toArray(String[]::new)));
             assertThat(answer.error()).isEqualTo("ValidationException");
             assertThat(answer.message()).contains("4194304");
         }
-        calls.ok("TransactWriteItems", transaction("t", IntStream.range(0, 10).mapToObj(i -> add(i, 1)).toArray(String[]::new)));
+        calls.ok(
+                "TransactWriteItems",
+                transaction("t", IntStream.range(0, 10).mapToObj(i -> add(i, 1)).toArray(String[]::new)));
     }
 
     @Test
     void aHundredActionsFitBesideTheToken() {
-        calls.ok("TransactWriteItems", transaction("t", IntStream.range(0, 100).mapToObj(i -> add(i, i)).toArray(String[]::new)));
+        calls.ok(
+                "TransactWriteItems",
+                transaction(
+                        "t", IntStream.range(0, 100).mapToObj(i -> add(i, i)).toArray(String[]::new)));
 
         assertThat(calls.stored(99).at("/n/N").asInt()).isEqualTo(99);
     }

@@ -59,7 +59,12 @@ public final class VirtualCalls implements Endpoint, Client {
         this.store = store;
         administration = shared == null ? new MemoryAdministration(store) : shared;
         pages = new MemoryPages(store, administration::index);
-        ServerSettings settings = new ServerSettings(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, DEADLINE, null, Capacity.ofHeap(256 << 20));
+        ServerSettings settings = new ServerSettings(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                null,
+                DEADLINE,
+                null,
+                Capacity.ofHeap(256 << 20));
         resources = Resources.of(settings, store, ItemState::new, loop, loop, new Random(seed), log::add);
         Catalog catalog = administration.catalog(loop);
         calls = new Calls(resources, catalog, new TableCalls(catalog), pages);
@@ -135,7 +140,8 @@ public final class VirtualCalls implements Endpoint, Client {
     private CompletableFuture<Answer> start(String operation, byte[] body) {
         return calls.call(operation, body, this).handle((content, failure) -> {
             DynamoException error = (DynamoException) failure;
-            return Answer.of(error == null ? 200 : error.type().status(), Json.bytes(error == null ? content : error.body()));
+            return Answer.of(
+                    error == null ? 200 : error.type().status(), Json.bytes(error == null ? content : error.body()));
         });
     }
 

@@ -28,20 +28,29 @@ public final class Comparison {
     /** Fails with an example of each kind of difference that is not among the {@link KnownDifferences}. */
     public void run(Endpoint ours, long seed, int count) {
         Collection<Difference> unknown = unknownDifferences(ours, seed, count);
-        assertThat(unknown.isEmpty()).withFailMessage(() -> unknown.stream().map(Difference::toString).collect(joining("\n\n"))).isTrue();
+        assertThat(unknown.isEmpty())
+                .withFailMessage(
+                        () -> unknown.stream().map(Difference::toString).collect(joining("\n\n")))
+                .isTrue();
     }
 
     Collection<Difference> unknownDifferences(Endpoint ours, long seed, int count) {
         RandomCalls calls = new RandomCalls(seed, "seed" + seed);
-        List<ObjectNode> names = calls.creations().stream().map(creation -> creation.retain("TableName")).toList();
+        List<ObjectNode> names = calls.creations().stream()
+                .map(creation -> creation.retain("TableName"))
+                .toList();
         for (Endpoint endpoint : List.of(ours, theirs)) {
             calls.creations().forEach(creation -> require(endpoint, "CreateTable", creation));
         }
         items.clear();
         Map<String, Difference> unknown = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
-            compare(calls.next(), ours).stream().flatMap(whole -> whole.parts().stream()).forEach(difference -> KnownDifferences.reasonFor(difference)
-                    .ifPresentOrElse(reason -> excused.merge(reason, 1, Integer::sum), () -> unknown.putIfAbsent(difference.kind(), difference)));
+            compare(calls.next(), ours).stream()
+                    .flatMap(whole -> whole.parts().stream())
+                    .forEach(difference -> KnownDifferences.reasonFor(difference)
+                            .ifPresentOrElse(
+                                    reason -> excused.merge(reason, 1, Integer::sum),
+                                    () -> unknown.putIfAbsent(difference.kind(), difference)));
         }
         for (Endpoint endpoint : List.of(ours, theirs)) {
             names.forEach(name -> require(endpoint, "DeleteTable", name));
@@ -60,15 +69,21 @@ public final class Comparison {
     }
 
     private Optional<Difference> compare(RandomCalls.Call call, Endpoint ours) {
-        List<JsonNode> before = call.targets().stream().map(target -> items.getOrDefault(target, object())).toList();
+        List<JsonNode> before = call.targets().stream()
+                .map(target -> items.getOrDefault(target, object()))
+                .toList();
         ObjectNode ourResult = Results.of(call, ours);
         ObjectNode theirResult = Results.of(call, theirs);
         outcomes.merge(call.operation() + " " + ourResult.path("error").asString("succeeds"), 1, Integer::sum);
-        Optional<Difference> found = ourResult.equals(theirResult) ? Optional.empty() : Optional.of(new Difference(call, call.body(), ourResult, theirResult, before));
+        Optional<Difference> found = ourResult.equals(theirResult)
+                ? Optional.empty()
+                : Optional.of(new Difference(call, call.body(), ourResult, theirResult, before));
         for (RandomCalls.Target target : call.targets()) {
             JsonNode ourItem = read(ours, target);
             // An error of the emulator may follow some writes of a batch.
-            JsonNode theirItem = theirResult.has("error") && !call.operation().equals("BatchWriteItem") ? items.getOrDefault(target, object()) : read(theirs, target);
+            JsonNode theirItem = theirResult.has("error") && !call.operation().equals("BatchWriteItem")
+                    ? items.getOrDefault(target, object())
+                    : read(theirs, target);
             items.put(target, ourItem);
             if (!ourItem.equals(theirItem)) {
                 found = found.or(() -> Optional.of(new Difference(call, call.body(), ourItem, theirItem, before)));
@@ -89,7 +104,12 @@ public final class Comparison {
     }
 
     private static JsonNode read(Endpoint endpoint, RandomCalls.Target target) {
-        return Results.sorted(require(endpoint, "GetItem", object().put("TableName", target.table()).set("Key", target.key())), "");
+        return Results.sorted(
+                require(
+                        endpoint,
+                        "GetItem",
+                        object().put("TableName", target.table()).set("Key", target.key())),
+                "");
     }
 
     private static JsonNode require(Endpoint endpoint, String operation, JsonNode body) {

@@ -57,6 +57,8 @@ final class Dice {
     /** One to {@code most} different ones, in any order. */
     <T> List<T> some(List<T> choices, int most) {
         List<T> left = new ArrayList<>(choices);
-        return Stream.generate(() -> left.remove(below(left.size()))).limit(1 + below(Math.min(most, left.size()))).toList();
+        return Stream.generate(() -> left.remove(below(left.size())))
+                .limit(1 + below(Math.min(most, left.size())))
+                .toList();
     }
 }

@@ -28,13 +28,19 @@ record Difference(RandomCalls.Call call, JsonNode request, JsonNode ours, JsonNo
         return IntStream.range(0, ourReasons.size())
                 .filter(i -> !ourReasons.get(i).equals(theirReasons.get(i)))
                 .mapToObj(i -> new Difference(
-                        call, request.get("TransactItems").get(i), resultOf(ourReasons.get(i)), resultOf(theirReasons.get(i)), before.stream().skip(i).limit(1).toList()))
+                        call,
+                        request.get("TransactItems").get(i),
+                        resultOf(ourReasons.get(i)),
+                        resultOf(theirReasons.get(i)),
+                        before.stream().skip(i).limit(1).toList()))
                 .toList();
     }
 
     private static JsonNode resultOf(JsonNode reason) {
         ObjectNode result = RandomValues.object();
-        return reason.get("Code").asString().equals("None") ? result : result.put("error", reason.toString()).set("message", reason.get("Message"));
+        return reason.get("Code").asString().equals("None")
+                ? result
+                : result.put("error", reason.toString()).set("message", reason.get("Message"));
     }
 
     boolean hasMistake(String names) {
@@ -73,20 +79,32 @@ record Difference(RandomCalls.Call call, JsonNode request, JsonNode ours, JsonNo
 
     /** Differences with the same kind probably have one cause. */
     String kind() {
-        return (call.mistake() + "|" + messageOf(ours) + "|" + messageOf(theirs) + (ours.has("error") || theirs.has("error") ? "" : call.operation() + firstDifference(ours, theirs)))
+        return (call.mistake() + "|" + messageOf(ours) + "|" + messageOf(theirs)
+                        + (ours.has("error") || theirs.has("error")
+                                ? ""
+                                : call.operation() + firstDifference(ours, theirs)))
                 .replaceAll("[0-9]+|: [^A-Z|][^|]*", "");
     }
 
     @Override
     public String toString() {
         return "%s with %s: %s%n  before: %s%n  at %s%n  gateway:  %s%n  emulator: %s"
-                .formatted(call.operation(), call.mistake().isEmpty() ? "no mistake" : call.mistake(), shown(request), shown(before), firstDifference(ours, theirs), shown(ours), shown(theirs));
+                .formatted(
+                        call.operation(),
+                        call.mistake().isEmpty() ? "no mistake" : call.mistake(),
+                        shown(request),
+                        shown(before),
+                        firstDifference(ours, theirs),
+                        shown(ours),
+                        shown(theirs));
     }
 
     private static String firstDifference(JsonNode first, JsonNode second) {
-        for (String name : Stream.concat(first.propertyNames().stream(), second.propertyNames().stream()).toList()) {
+        for (String name : Stream.concat(first.propertyNames().stream(), second.propertyNames().stream())
+                .toList()) {
             if (!first.path(name).equals(second.path(name))) {
-                return "/" + name + (name.matches("Item|Attributes") ? "" : firstDifference(first.path(name), second.path(name)));
+                return "/" + name
+                        + (name.matches("Item|Attributes") ? "" : firstDifference(first.path(name), second.path(name)));
             }
         }
         return "";
@@ -99,7 +117,8 @@ record Difference(RandomCalls.Call call, JsonNode request, JsonNode ours, JsonNo
     /** That of a cancellation is the messages of its reasons. */
     private static String messageOf(JsonNode result) {
         return result.has("CancellationReasons")
-                ? String.join(" ", result.get("CancellationReasons").findValuesAsString("Message")).strip()
+                ? String.join(" ", result.get("CancellationReasons").findValuesAsString("Message"))
+                        .strip()
                 : result.path("message").asString("");
     }
 

@@ -19,13 +19,23 @@ public final class Dynoxide implements AutoCloseable {
 
     /** Skips the test if the program is neither on the PATH nor where {@code benchmarks/fetch dynoxide} puts it. */
     public Dynoxide() throws IOException {
-        Optional<Path> program = Stream.of((System.getenv("PATH") + File.pathSeparator + "../../benchmarks/target/peers/bin" + File.pathSeparator + "../benchmarks/target/peers/bin").split(File.pathSeparator))
+        Optional<Path> program = Stream.of(
+                        (System.getenv("PATH") + File.pathSeparator + "../../benchmarks/target/peers/bin"
+                                        + File.pathSeparator + "../benchmarks/target/peers/bin")
+                                .split(File.pathSeparator))
                 .map(place -> Path.of(place, "dynoxide").toAbsolutePath())
                 .filter(Files::isExecutable)
                 .findFirst();
         assumeTrue(program.isPresent(), "needs dynoxide: run benchmarks/fetch dynoxide");
         port = FreePorts.next();
-        process = new ProcessBuilder(program.get().toString(), "--host", "127.0.0.1", "--port", Integer.toString(port), "--log", "quiet")
+        process = new ProcessBuilder(
+                        program.get().toString(),
+                        "--host",
+                        "127.0.0.1",
+                        "--port",
+                        Integer.toString(port),
+                        "--log",
+                        "quiet")
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();

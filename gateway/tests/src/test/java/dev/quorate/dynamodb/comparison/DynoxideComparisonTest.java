@@ -27,9 +27,14 @@ class DynoxideComparisonTest {
             comparison.excused().forEach((reason, count) -> System.out.println(count + " differences: " + reason));
             assertThat(comparison.outcomes().keySet())
                     .noneMatch(outcome -> outcome.endsWith("InternalServerError"))
-                    .containsAll(RandomCalls.OPERATIONS.stream().flatMap(operation -> Stream.of(operation + " succeeds", operation + " ValidationException")).toList());
+                    .containsAll(RandomCalls.OPERATIONS.stream()
+                            .flatMap(
+                                    operation -> Stream.of(operation + " succeeds", operation + " ValidationException"))
+                            .toList());
             if (Seeds.runsAllSeeds()) {
-                assertThat(comparison.excused().keySet()).as("the known differences that still occur").containsAll(KnownDifferences.reasons());
+                assertThat(comparison.excused().keySet())
+                        .as("the known differences that still occur")
+                        .containsAll(KnownDifferences.reasons());
             }
         }
     }

@@ -23,8 +23,24 @@ public final class RandomCalls {
     record KeyClause(String attribute, String operator, List<JsonNode> values) {}
 
     static final List<String> OPERATIONS = List.of(
-            "GetItem", "PutItem", "PutItem", "PutItem", "UpdateItem", "UpdateItem", "UpdateItem", "UpdateItem", "DeleteItem", "BatchGetItem", "BatchWriteItem",
-            "Query", "Query", "Query", "Scan", "TransactWriteItems", "TransactWriteItems", "TransactGetItems");
+            "GetItem",
+            "PutItem",
+            "PutItem",
+            "PutItem",
+            "UpdateItem",
+            "UpdateItem",
+            "UpdateItem",
+            "UpdateItem",
+            "DeleteItem",
+            "BatchGetItem",
+            "BatchWriteItem",
+            "Query",
+            "Query",
+            "Query",
+            "Scan",
+            "TransactWriteItems",
+            "TransactWriteItems",
+            "TransactGetItems");
 
     private final Dice dice;
     private final RandomValues values;
@@ -39,7 +55,9 @@ public final class RandomCalls {
         this.prefix = prefix;
         dice = new Dice(seed);
         values = new RandomValues(dice);
-        tables = List.of(new RandomTable(prefix + "-plain", false, dice, values), new RandomTable(prefix + "-sorted", true, dice, values));
+        tables = List.of(
+                new RandomTable(prefix + "-plain", false, dice, values),
+                new RandomTable(prefix + "-sorted", true, dice, values));
     }
 
     /** The bodies of {@code CreateTable}. */
@@ -81,7 +99,9 @@ public final class RandomCalls {
     private Call repetition() {
         List<Call> recent = transactions.subList(Math.max(0, transactions.size() - 3), transactions.size());
         Call earlier = dice.among(recent);
-        ObjectNode body = earlier.body().deepCopy().set("ClientRequestToken", dice.among(recent).body().get("ClientRequestToken"));
+        ObjectNode body = earlier.body()
+                .deepCopy()
+                .set("ClientRequestToken", dice.among(recent).body().get("ClientRequestToken"));
         return new Call(earlier.operation(), body.without("ReturnConsumedCapacity"), "", earlier.targets(), List.of());
     }
 
@@ -139,7 +159,9 @@ public final class RandomCalls {
     }
 
     private ObjectNode action(String kind, RandomTable table, ObjectNode key, boolean legacy) {
-        ObjectNode body = kind.equals("Put") ? object().put("TableName", nameOf(table)).set("Item", table.item(key)) : keyed(table, key);
+        ObjectNode body = kind.equals("Put")
+                ? object().put("TableName", nameOf(table)).set("Item", table.item(key))
+                : keyed(table, key);
         RandomExpressions expressions = new RandomExpressions(dice, values, table, body);
         RandomLegacy parameters = new RandomLegacy(dice, values, table, body);
         if (kind.equals("Update")) {
@@ -174,7 +196,9 @@ public final class RandomCalls {
             if (!entries.has(table.name)) {
                 entries.set(table.name, consistent(projected(object(), table, table.attributes(), legacy)));
             }
-            entries.withObjectProperty(table.name).withArray("Keys").add(dice.oneIn(4) ? table.spoiled(key, true) : key);
+            entries.withObjectProperty(table.name)
+                    .withArray("Keys")
+                    .add(dice.oneIn(4) ? table.spoiled(key, true) : key);
         });
         return batch(entries);
     }
@@ -210,12 +234,20 @@ public final class RandomCalls {
                 action.removeAll();
             }
         });
-        return dice.oneIn(2) ? body : body.put("ClientRequestToken", prefix + "-" + transactions.size() + dice.mistake().length());
+        return dice.oneIn(2)
+                ? body
+                : body.put(
+                        "ClientRequestToken",
+                        prefix + "-" + transactions.size() + dice.mistake().length());
     }
 
     private ObjectNode transactGet() {
         ObjectNode body = object();
-        forSomeKeys(4, (table, key) -> body.withArray("TransactItems").addObject().set("Get", projected(keyed(table, key), table, table.attributes(), false)));
+        forSomeKeys(
+                4,
+                (table, key) -> body.withArray("TransactItems")
+                        .addObject()
+                        .set("Get", projected(keyed(table, key), table, table.attributes(), false)));
         return body;
     }
 
@@ -230,15 +262,26 @@ public final class RandomCalls {
             body.put("ConsistentRead", source.global() || (dice.mistake().isEmpty() && dice.oneIn(2)));
         }
         if (dice.oneIn(2)) {
-            body.put("Limit", dice.errs("no limit") ? 0 : dice.<Integer>of(1, 2, 3, 5, 8, 100).intValue());
+            body.put(
+                    "Limit",
+                    dice.errs("no limit")
+                            ? 0
+                            : dice.<Integer>of(1, 2, 3, 5, 8, 100).intValue());
         }
         List<String> visible = source.projected() == null ? table.attributes() : source.projected();
         select(projected(body, table, visible, legacy), source);
-        List<String> filtered = isQuery ? visible.stream().filter(attribute -> !source.keys().contains(attribute)).toList() : table.attributes();
+        List<String> filtered = isQuery
+                ? visible.stream()
+                        .filter(attribute -> !source.keys().contains(attribute))
+                        .toList()
+                : table.attributes();
         if (!filtered.isEmpty() && dice.oneIn(2)) {
-            filtered = isQuery && dice.errs("a filter on the key") ? source.partition().subList(0, 1) : filtered;
+            filtered = isQuery && dice.errs("a filter on the key")
+                    ? source.partition().subList(0, 1)
+                    : filtered;
             if (legacy) {
-                new RandomLegacy(dice, values, table, body).addConditions(isQuery ? "QueryFilter" : "ScanFilter", filtered);
+                new RandomLegacy(dice, values, table, body)
+                        .addConditions(isQuery ? "QueryFilter" : "ScanFilter", filtered);
             } else {
                 new RandomExpressions(dice, values, table, body).addCondition("FilterExpression", filtered);
             }
@@ -263,7 +306,8 @@ public final class RandomCalls {
 
     private ObjectNode query(ObjectNode body, RandomTable table, RandomTable.Source source, boolean legacy) {
         List<KeyClause> clauses = new ArrayList<>();
-        int named = source.partition().size() + (dice.oneIn(3) ? 0 : dice.below(source.sort().size() + 1));
+        int named = source.partition().size()
+                + (dice.oneIn(3) ? 0 : dice.below(source.sort().size() + 1));
         for (String attribute : source.keys().subList(0, named)) {
             boolean isLastOfSort = clauses.size() == named - 1 && source.sort().contains(attribute);
             clauses.add(keyClause(table, attribute, isLastOfSort || dice.errs("a range of a leading key")));
@@ -282,7 +326,10 @@ public final class RandomCalls {
         if (dice.mistake().isEmpty() && dice.oneIn(5)) {
             ObjectNode start = table.validKey();
             source.keys().forEach(attribute -> start.set(attribute, table.keyValue(attribute)));
-            clauses.stream().filter(clause -> clause.operator().equals("EQ") && !dice.oneIn(10)).forEach(clause -> start.set(clause.attribute(), clause.values().get(0)));
+            clauses.stream()
+                    .filter(clause -> clause.operator().equals("EQ") && !dice.oneIn(10))
+                    .forEach(clause ->
+                            start.set(clause.attribute(), clause.values().get(0)));
             body.set("ExclusiveStartKey", table.spoiled(start, true));
         }
         order = source.index().isEmpty() ? List.of() : source.keys();
@@ -291,11 +338,18 @@ public final class RandomCalls {
 
     private KeyClause keyClause(RandomTable table, String attribute, boolean mayBeRange) {
         String type = table.types.get(attribute);
-        String operator = mayBeRange ? dice.of("EQ", "LT", "LE", "GT", "GE", "BETWEEN", type.equals("N") ? "BETWEEN" : "BEGINS_WITH") : "EQ";
+        String operator = mayBeRange
+                ? dice.of("EQ", "LT", "LE", "GT", "GE", "BETWEEN", type.equals("N") ? "BETWEEN" : "BEGINS_WITH")
+                : "EQ";
         return new KeyClause(
                 attribute,
                 operator,
-                operator.equals("BETWEEN") ? List.copyOf(values.ascending(type)) : List.of(operator.equals("EQ") ? table.keyValueOrMistake(attribute) : table.keyValue(attribute)));
+                operator.equals("BETWEEN")
+                        ? List.copyOf(values.ascending(type))
+                        : List.of(
+                                operator.equals("EQ")
+                                        ? table.keyValueOrMistake(attribute)
+                                        : table.keyValue(attribute)));
     }
 
     private ObjectNode scan(ObjectNode body, RandomTable table) {

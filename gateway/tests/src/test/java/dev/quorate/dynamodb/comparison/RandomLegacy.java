@@ -8,8 +8,20 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The legacy parameters of one request. */
 record RandomLegacy(Dice dice, RandomValues values, RandomTable table, ObjectNode request) {
-    private static final List<String> OPERATORS =
-            List.of("EQ", "NE", "LE", "LT", "GE", "GT", "NOT_NULL", "NULL", "CONTAINS", "NOT_CONTAINS", "BEGINS_WITH", "IN", "BETWEEN");
+    private static final List<String> OPERATORS = List.of(
+            "EQ",
+            "NE",
+            "LE",
+            "LT",
+            "GE",
+            "GT",
+            "NOT_NULL",
+            "NULL",
+            "CONTAINS",
+            "NOT_CONTAINS",
+            "BEGINS_WITH",
+            "IN",
+            "BETWEEN");
 
     /** @param parameter {@code Expected}, {@code QueryFilter} or {@code ScanFilter} */
     void addConditions(String parameter, List<String> attributes) {
@@ -27,7 +39,8 @@ record RandomLegacy(Dice dice, RandomValues values, RandomTable table, ObjectNod
             request.put("ConditionalOperator", dice.of("AND", "OR"));
         }
         if (dice.errs("both kinds of parameters")) {
-            request.put(parameter.equals("Expected") ? "ConditionExpression" : "FilterExpression", "attribute_exists(s)");
+            request.put(
+                    parameter.equals("Expected") ? "ConditionExpression" : "FilterExpression", "attribute_exists(s)");
         }
     }
 
@@ -49,9 +62,16 @@ record RandomLegacy(Dice dice, RandomValues values, RandomTable table, ObjectNod
             case "NULL", "NOT_NULL" -> List.of();
             case "EQ", "NE" -> List.of(values.value(type));
             case "BETWEEN" -> values.ascending(scalar);
-            case "IN" -> Stream.generate(() -> values.value(scalar)).limit(1 + dice.below(3)).toList();
-            case "BEGINS_WITH" -> List.of(values.value(dice.errs("a legacy prefix of another type") ? "N" : scalar.equals("B") ? "B" : "S"));
-            default -> List.of(values.value(dice.errs("a legacy operand of another type") ? dice.of("SS", "BOOL", "L") : scalar));
+            case "IN" ->
+                Stream.generate(() -> values.value(scalar))
+                        .limit(1 + dice.below(3))
+                        .toList();
+            case "BEGINS_WITH" ->
+                List.of(values.value(
+                        dice.errs("a legacy prefix of another type") ? "N" : scalar.equals("B") ? "B" : "S"));
+            default ->
+                List.of(values.value(
+                        dice.errs("a legacy operand of another type") ? dice.of("SS", "BOOL", "L") : scalar));
         };
         condition.put("ComparisonOperator", operator);
         operands.forEach(operand -> condition.withArray("AttributeValueList").add(operand));
@@ -62,7 +82,11 @@ record RandomLegacy(Dice dice, RandomValues values, RandomTable table, ObjectNod
 
     void addKeyConditions(List<RandomCalls.KeyClause> clauses) {
         for (RandomCalls.KeyClause clause : clauses) {
-            request.withObjectProperty("KeyConditions").putObject(clause.attribute()).put("ComparisonOperator", clause.operator()).putArray("AttributeValueList").addAll(clause.values());
+            request.withObjectProperty("KeyConditions")
+                    .putObject(clause.attribute())
+                    .put("ComparisonOperator", clause.operator())
+                    .putArray("AttributeValueList")
+                    .addAll(clause.values());
         }
     }
 
@@ -75,7 +99,9 @@ record RandomLegacy(Dice dice, RandomValues values, RandomTable table, ObjectNod
     }
 
     void addUpdates() {
-        for (String attribute : dice.errs("a legacy update of the key") ? List.of("pk") : dice.some(RandomValues.ATTRIBUTES, dice.of(1, 3))) {
+        for (String attribute : dice.errs("a legacy update of the key")
+                ? List.of("pk")
+                : dice.some(RandomValues.ATTRIBUTES, dice.of(1, 3))) {
             ObjectNode update = request.withObjectProperty("AttributeUpdates").putObject(attribute);
             String type = values.typeOf(attribute);
             boolean isSet = RandomValues.SETS.contains(type);
@@ -84,7 +110,9 @@ record RandomLegacy(Dice dice, RandomValues values, RandomTable table, ObjectNod
             if (!action.equals("PUT") || dice.oneIn(2)) {
                 update.put("Action", action);
             }
-            if (action.equals("DELETE") ? isSet || dice.errs("a legacy DELETE of another type") : !dice.errs("an update without a value")) {
+            if (action.equals("DELETE")
+                    ? isSet || dice.errs("a legacy DELETE of another type")
+                    : !dice.errs("an update without a value")) {
                 update.set("Value", values.change(type));
             }
         }

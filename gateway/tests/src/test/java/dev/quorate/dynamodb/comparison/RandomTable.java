@@ -49,25 +49,44 @@ final class RandomTable {
         } else {
             addIndex("by-many", true, List.of("g1", "g3"), List.of("g2", "l1"));
         }
-        sources.forEach(source -> source.keys().forEach(key -> types.computeIfAbsent(key, first -> dice.among(RandomValues.SCALARS))));
+        sources.forEach(source ->
+                source.keys().forEach(key -> types.computeIfAbsent(key, first -> dice.among(RandomValues.SCALARS))));
     }
 
     private void addIndex(String index, boolean global, List<String> partition, List<String> sort) {
-        List<String> projected = Stream.of(itself.keys(), partition, sort, dice.oneIn(2) ? INCLUDED : List.<String>of()).flatMap(List::stream).distinct().toList();
+        List<String> projected = Stream.of(itself.keys(), partition, sort, dice.oneIn(2) ? INCLUDED : List.<String>of())
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
         sources.add(new Source(index, global, partition, sort, dice.oneIn(2) ? null : projected));
     }
 
     ObjectNode creation() {
         ObjectNode table = object().put("TableName", name).put("BillingMode", "PAY_PER_REQUEST");
-        types.forEach((key, type) -> table.withArray("AttributeDefinitions").addObject().put("AttributeName", key).put("AttributeType", type));
+        types.forEach((key, type) -> table.withArray("AttributeDefinitions")
+                .addObject()
+                .put("AttributeName", key)
+                .put("AttributeType", type));
         for (Source source : sources) {
-            ObjectNode owner = source.equals(itself) ? table : table.withArray(source.global() ? "GlobalSecondaryIndexes" : "LocalSecondaryIndexes").addObject();
-            source.keys().forEach(key -> owner.withArray("KeySchema").addObject().put("AttributeName", key).put("KeyType", source.sort().contains(key) ? "RANGE" : "HASH"));
+            ObjectNode owner = source.equals(itself)
+                    ? table
+                    : table.withArray(source.global() ? "GlobalSecondaryIndexes" : "LocalSecondaryIndexes")
+                            .addObject();
+            source.keys()
+                    .forEach(key -> owner.withArray("KeySchema")
+                            .addObject()
+                            .put("AttributeName", key)
+                            .put("KeyType", source.sort().contains(key) ? "RANGE" : "HASH"));
             if (!source.equals(itself)) {
                 ObjectNode projection = owner.put("IndexName", source.index()).putObject("Projection");
-                boolean includes = source.projected() != null && source.projected().containsAll(INCLUDED);
-                projection.put("ProjectionType", source.projected() == null ? "ALL" : includes ? "INCLUDE" : "KEYS_ONLY");
-                INCLUDED.stream().filter(attribute -> includes).forEach(attribute -> projection.withArray("NonKeyAttributes").add(attribute));
+                boolean includes =
+                        source.projected() != null && source.projected().containsAll(INCLUDED);
+                projection.put(
+                        "ProjectionType", source.projected() == null ? "ALL" : includes ? "INCLUDE" : "KEYS_ONLY");
+                INCLUDED.stream()
+                        .filter(attribute -> includes)
+                        .forEach(attribute ->
+                                projection.withArray("NonKeyAttributes").add(attribute));
             }
         }
         return table;
@@ -75,7 +94,9 @@ final class RandomTable {
 
     /** Partitions are few, so that queries find several items. */
     ObjectNode keyValue(String attribute) {
-        boolean isPartition = attribute.equals("g1") || attribute.equals("g3") || (attribute.equals("pk") && !itself.sort().isEmpty());
+        boolean isPartition = attribute.equals("g1")
+                || attribute.equals("g3")
+                || (attribute.equals("pk") && !itself.sort().isEmpty());
         return values.key(types.get(attribute), isPartition ? 2 : Integer.MAX_VALUE);
     }
 
@@ -83,9 +104,15 @@ final class RandomTable {
     JsonNode keyValueOrMistake(String attribute) {
         String type = types.get(attribute);
         if (dice.errs("a key of another type")) {
-            return values.valid(dice.among(RandomValues.TYPES.stream().filter(other -> !other.equals(type)).toList()), 1);
+            return values.valid(
+                    dice.among(RandomValues.TYPES.stream()
+                            .filter(other -> !other.equals(type))
+                            .toList()),
+                    1);
         }
-        return !type.equals("N") && dice.errs("a key of a wrong length") ? RandomValues.typed(type, "AAAA".repeat(dice.of(0, 700))) : keyValue(attribute);
+        return !type.equals("N") && dice.errs("a key of a wrong length")
+                ? RandomValues.typed(type, "AAAA".repeat(dice.of(0, 700)))
+                : keyValue(attribute);
     }
 
     ObjectNode validKey() {
@@ -113,20 +140,30 @@ final class RandomTable {
 
     ObjectNode item(ObjectNode key) {
         ObjectNode item = spoiled(key, false);
-        indexAttributes().stream().filter(attribute -> !dice.oneIn(5)).forEach(attribute -> item.set(attribute, dice.oneIn(4) ? keyValueOrMistake(attribute) : keyValue(attribute)));
+        indexAttributes().stream()
+                .filter(attribute -> !dice.oneIn(5))
+                .forEach(attribute ->
+                        item.set(attribute, dice.oneIn(4) ? keyValueOrMistake(attribute) : keyValue(attribute)));
         for (String attribute : RandomValues.ATTRIBUTES) {
             if (!dice.oneIn(4)) {
-                item.set(attribute, dice.oneIn(6) ? values.value(values.typeOf(attribute)) : values.valid(values.typeOf(attribute), 0));
+                item.set(
+                        attribute,
+                        dice.oneIn(6)
+                                ? values.value(values.typeOf(attribute))
+                                : values.valid(values.typeOf(attribute), 0));
             }
         }
         return item;
     }
 
     List<String> indexAttributes() {
-        return types.keySet().stream().filter(attribute -> !itself.keys().contains(attribute)).toList();
+        return types.keySet().stream()
+                .filter(attribute -> !itself.keys().contains(attribute))
+                .toList();
     }
 
     List<String> attributes() {
-        return Stream.concat(RandomValues.ATTRIBUTES.stream(), types.keySet().stream()).toList();
+        return Stream.concat(RandomValues.ATTRIBUTES.stream(), types.keySet().stream())
+                .toList();
     }
 }

@@ -43,9 +43,13 @@ final class Results {
     }
 
     private static ObjectNode errorOf(Answer answer) {
-        ObjectNode error = object().put("status", answer.status()).put("error", answer.error()).put("message", bare(answer.message()));
+        ObjectNode error = object().put("status", answer.status())
+                .put("error", answer.error())
+                .put("message", bare(answer.message()));
         error.setAll(((ObjectNode) answer.body()).without(List.of("__type", "message", "Message")));
-        error.path("CancellationReasons").forEach(reason -> ((ObjectNode) reason).put("Message", bare(reason.path("Message").asString(""))));
+        error.path("CancellationReasons")
+                .forEach(reason -> ((ObjectNode) reason)
+                        .put("Message", bare(reason.path("Message").asString(""))));
         return (ObjectNode) sorted(error, "");
     }
 
@@ -58,7 +62,9 @@ final class Results {
         ObjectNode body = call.body().deepCopy();
         Answer answer = first;
         while (true) {
-            assertThat(answer.error()).as("a later page of %s: %s", body, answer).isEmpty();
+            assertThat(answer.error())
+                    .as("a later page of %s: %s", body, answer)
+                    .isEmpty();
             assertThat(pages.size()).as("the pages of %s", body).isLessThan(MAX_PAGES);
             pages.add(answer.body());
             int nextSegment = body.path("Segment").asInt(0) + 1;
@@ -85,17 +91,28 @@ final class Results {
             // What follows a given key depends on the order.
             return summary;
         }
-        List<JsonNode> items = pages.stream().flatMap(page -> page.path("Items").valueStream()).toList();
+        List<JsonNode> items =
+                pages.stream().flatMap(page -> page.path("Items").valueStream()).toList();
         summary.set("Items", ordered(items.stream()));
-        summary.put("Count", pages.stream().mapToInt(page -> page.get("Count").asInt()).sum());
-        summary.put("ScannedCount", pages.stream().mapToInt(page -> page.get("ScannedCount").asInt()).sum());
+        summary.put(
+                "Count",
+                pages.stream().mapToInt(page -> page.get("Count").asInt()).sum());
+        summary.put(
+                "ScannedCount",
+                pages.stream()
+                        .mapToInt(page -> page.get("ScannedCount").asInt())
+                        .sum());
         // Only the leading attributes that a projection has kept are in an order.
         for (JsonNode item : items) {
-            call.order().stream().takeWhile(item::has).forEach(attribute -> summary.withArray("order").add(item.get(attribute)));
+            call.order().stream()
+                    .takeWhile(item::has)
+                    .forEach(attribute -> summary.withArray("order").add(item.get(attribute)));
         }
         if (!call.body().has("Segment")) {
             for (JsonNode page : pages) {
-                summary.withArray("pages").add(page.get("ScannedCount")).add(new TreeSet<>(page.path("LastEvaluatedKey").propertyNames()).toString());
+                summary.withArray("pages")
+                        .add(page.get("ScannedCount"))
+                        .add(new TreeSet<>(page.path("LastEvaluatedKey").propertyNames()).toString());
             }
             if (pages.size() == 1 && pages.get(0).has("ConsumedCapacity")) {
                 summary.set("ConsumedCapacity", pages.get(0).get("ConsumedCapacity"));
@@ -106,13 +123,19 @@ final class Results {
 
     private static ObjectNode withSortedTables(ObjectNode answer) {
         for (String member : List.of("Responses", "ItemCollectionMetrics")) {
-            answer.path(member).properties().forEach(table -> table.setValue(ordered(table.getValue().valueStream())));
+            answer.path(member)
+                    .properties()
+                    .forEach(table -> table.setValue(ordered(table.getValue().valueStream())));
         }
         return answer;
     }
 
     private static ArrayNode ordered(Stream<JsonNode> elements) {
-        return Answer.JSON.createArrayNode().addAll(elements.map(element -> sorted(element, "")).sorted(Comparator.comparing(JsonNode::toString)).toList());
+        return Answer.JSON
+                .createArrayNode()
+                .addAll(elements.map(element -> sorted(element, ""))
+                        .sorted(Comparator.comparing(JsonNode::toString))
+                        .toList());
     }
 
     static JsonNode sorted(JsonNode node, String name) {
@@ -124,6 +147,12 @@ final class Results {
         if (!node.isArray()) {
             return node;
         }
-        return UNORDERED.contains(name) ? ordered(node.valueStream()) : Answer.JSON.createArrayNode().addAll(node.valueStream().map(element -> sorted(element, "")).toList());
+        return UNORDERED.contains(name)
+                ? ordered(node.valueStream())
+                : Answer.JSON
+                        .createArrayNode()
+                        .addAll(node.valueStream()
+                                .map(element -> sorted(element, ""))
+                                .toList());
     }
 }
