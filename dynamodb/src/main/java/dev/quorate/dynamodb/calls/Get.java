@@ -33,7 +33,7 @@ record Get(String table, Item key, @Nullable Projection projection, boolean cons
     Found foundIn(ItemState state, ConsumedCapacity.Detail detail) {
         StoredItem stored = state.item();
         boolean isMeasured = detail != ConsumedCapacity.Detail.NONE;
-        Item item = projection != null || isMeasured ? StoredItem.parse(stored) : null;
+        Item item = projection != null || isMeasured ? StoredItem.attributesOf(stored) : null;
         return new Found(
                 item == null || projection == null ? stored : StoredItem.of(projection.of(item)),
                 isMeasured

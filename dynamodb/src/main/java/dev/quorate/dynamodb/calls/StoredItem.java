@@ -34,7 +34,7 @@ final class StoredItem implements Json.Content {
         return item == null ? 0 : item.json.length;
     }
 
-    static @Nullable Item parse(@Nullable StoredItem item) {
+    static @Nullable Item attributesOf(@Nullable StoredItem item) {
         return item == null ? null : item.parse();
     }
 

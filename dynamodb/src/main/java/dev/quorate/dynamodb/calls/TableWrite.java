@@ -98,7 +98,7 @@ final class TableWrite {
      */
     Change evaluate(Drafts<ItemState> drafts) {
         StoredItem stored = reads() ? drafts.get(key).item() : null;
-        Item old = StoredItem.parse(stored);
+        Item old = StoredItem.attributesOf(stored);
         if (!request.expressions().allows(old)) {
             throw DynamoException.conditionFailed(request.returnsOldOnFailure() ? stored : null);
         }

@@ -112,7 +112,7 @@ final class TransactionUnit implements Unit<ItemState, Json.Content> {
     private Json.Content repetition(Drafts<ItemState> drafts) {
         List<ConsumedCapacity> parts = new ArrayList<>();
         for (TableWrite write : reports.hasCapacity() ? writes : List.<TableWrite>of()) {
-            Item item = StoredItem.parse(drafts.get(write.key()).item());
+            Item item = StoredItem.attributesOf(drafts.get(write.key()).item());
             parts.add(ConsumedCapacity.ofTable(
                             write.table().name(), ConsumedCapacity.readUnits(item == null ? 0 : item.size(), true))
                     .inTransaction());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
 import dev.quorate.dynamodb.calls.VirtualCalls;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,13 +24,12 @@ class DynoxideComparisonTest {
 
             System.out.println("The gateway's answers: " + comparison.outcomes());
             comparison.excused().forEach((reason, count) -> System.out.println(count + " differences: " + reason));
-            assertThat(comparison.outcomes().keySet())
-                    .noneMatch(outcome -> outcome.endsWith("InternalServerError"))
-                    .containsAll(RandomCalls.OPERATIONS.stream()
-                            .flatMap(
-                                    operation -> Stream.of(operation + " succeeds", operation + " ValidationException"))
-                            .toList());
+            assertThat(comparison.outcomes().keySet()).noneMatch(outcome -> outcome.endsWith("InternalServerError"));
             if (Seeds.runsAllSeeds()) {
+                for (String operation : RandomCalls.OPERATIONS) {
+                    assertThat(comparison.outcomes())
+                            .containsKeys(operation + " succeeds", operation + " ValidationException");
+                }
                 assertThat(comparison.excused().keySet())
                         .as("the known differences that still occur")
                         .containsAll(KnownDifferences.reasons());

@@ -5,6 +5,7 @@ import static dev.quorate.dynamodb.comparison.RandomValues.object;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -122,7 +123,8 @@ public final class RandomCalls {
     /** A key that the call does not have yet, unless that is its mistake. Null if none was found. */
     private ObjectNode newKey(RandomTable table) {
         Target target = new Target(table.name, table.validKey());
-        if (targets.contains(target) && !(dice.errs("a repeated key") || dice.errs("a repeated key"))) {
+        // Keys seldom repeat, so this mistake gets two chances.
+        if (targets.contains(target) && IntStream.range(0, 2).noneMatch(chance -> dice.errs("a repeated key"))) {
             return null;
         }
         targets.add(target);
