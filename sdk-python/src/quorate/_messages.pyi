@@ -136,7 +136,7 @@ class ReadOptions(_message.Message):
     def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., r: _Optional[int] = ..., pr: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., blocking_repair: _Optional[bool] = ...) -> None: ...
 
 class WriteOptions(_message.Message):
-    __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry", "expire_time", "window", "call_age_millis")
+    __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry", "expire_time", "window", "call_age_millis", "backfill")
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     W_FIELD_NUMBER: _ClassVar[int]
     PW_FIELD_NUMBER: _ClassVar[int]
@@ -152,6 +152,7 @@ class WriteOptions(_message.Message):
     EXPIRE_TIME_FIELD_NUMBER: _ClassVar[int]
     WINDOW_FIELD_NUMBER: _ClassVar[int]
     CALL_AGE_MILLIS_FIELD_NUMBER: _ClassVar[int]
+    BACKFILL_FIELD_NUMBER: _ClassVar[int]
     consistency: Consistency
     w: int
     pw: int
@@ -167,7 +168,8 @@ class WriteOptions(_message.Message):
     expire_time: Timestamp
     window: AttemptWindow
     call_age_millis: int
-    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., w: _Optional[int] = ..., pw: _Optional[int] = ..., return_siblings: _Optional[bool] = ..., if_absent: _Optional[bool] = ..., request_id: _Optional[bytes] = ..., attempt: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., if_current: _Optional[bool] = ..., carried: _Optional[bool] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., window: _Optional[_Union[AttemptWindow, _Mapping]] = ..., call_age_millis: _Optional[int] = ...) -> None: ...
+    backfill: bool
+    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., w: _Optional[int] = ..., pw: _Optional[int] = ..., return_siblings: _Optional[bool] = ..., if_absent: _Optional[bool] = ..., request_id: _Optional[bytes] = ..., attempt: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., if_current: _Optional[bool] = ..., carried: _Optional[bool] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., window: _Optional[_Union[AttemptWindow, _Mapping]] = ..., call_age_millis: _Optional[int] = ..., backfill: _Optional[bool] = ...) -> None: ...
 
 class AttemptWindow(_message.Message):
     __slots__ = ("after_millis", "until_millis")
@@ -750,7 +752,7 @@ class HoldChangesResponse(_message.Message):
     def __init__(self, epoch: _Optional[int] = ...) -> None: ...
 
 class MergedValue(_message.Message):
-    __slots__ = ("kind", "entries")
+    __slots__ = ("kind", "entries", "forgotten_stamp")
     class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
         __slots__ = ()
         KIND_UNSPECIFIED: _ClassVar[MergedValue.Kind]
@@ -772,9 +774,11 @@ class MergedValue(_message.Message):
         def __init__(self, name: _Optional[str] = ..., stamp: _Optional[int] = ..., value: _Optional[str] = ...) -> None: ...
     KIND_FIELD_NUMBER: _ClassVar[int]
     ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    FORGOTTEN_STAMP_FIELD_NUMBER: _ClassVar[int]
     kind: MergedValue.Kind
     entries: _containers.RepeatedCompositeFieldContainer[MergedValue.Entry]
-    def __init__(self, kind: _Optional[_Union[MergedValue.Kind, str]] = ..., entries: _Optional[_Iterable[_Union[MergedValue.Entry, _Mapping]]] = ...) -> None: ...
+    forgotten_stamp: int
+    def __init__(self, kind: _Optional[_Union[MergedValue.Kind, str]] = ..., entries: _Optional[_Iterable[_Union[MergedValue.Entry, _Mapping]]] = ..., forgotten_stamp: _Optional[int] = ...) -> None: ...
 
 class Topology(_message.Message):
     __slots__ = ("cluster_id", "epoch", "log2_slots", "hash_seed", "nodes", "owners", "row_width", "buckets", "level")
