@@ -16,6 +16,14 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <!-- For DynoxideComparisonIT. -->
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>quorate-gateway-tests</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- For DocumentedCommandsIT, which reads the options of kvctl bench too. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-benchmarks</artifactId><scope>test</scope></dependency>
     <!-- Built first, for OwnProjectIT. -->

@@ -20,4 +20,27 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- The comparison with an emulator of DynamoDB, which integration-tests runs against real nodes. -->
+          <execution>
+            <id>comparison</id>
+            <goals><goal>test-jar</goal></goals>
+            <!-- Maven resolves this jar for other modules even in a build that compiles no tests. It may be empty then. -->
+            <configuration>
+              <skip>false</skip>
+              <skipIfEmpty>false</skipIfEmpty>
+              <includes><include>dev/quorate/dynamodb/comparison/**</include></includes>
+              <excludes><exclude>**/*Test.class</exclude></excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
