@@ -736,7 +736,7 @@
         <own-project.phase>pre-integration-test</own-project.phase>
         <test.sizes>
           -Dautoscale.full=true -Dbackup.full=true -Dlifecycle.full=true -Dlifecycle.soak=true -Dlinks.full=true -Dsdk.full=true
-          -Dchanges.full=true -Dgrowth.full=true -Dredis.full=true -Dlinearizability.operations=1000000 -Dimport.rows=1000000
+          -Dchanges.full=true -Dgrowth.full=true -Dredis.full=true -Ddynamodb.full=true -Dlinearizability.operations=1000000 -Dimport.rows=1000000
           -Dbulk.full=true -Dbucket.neighbours=10000000 -Dmigration.seeds=5 -Dquery.tombstones=1000000
           -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dlarge.nodes=20
         </test.sizes>

@@ -170,12 +170,13 @@ public final class RunningCluster implements AutoCloseable {
         }
     }
 
-    /** Runs a command of kvctl that must succeed. After a change of buckets, all running nodes have that change. */
-    public void administer(String... arguments) throws InterruptedException {
-        setup.kvctl(nodes().get(0), arguments);
-        if (arguments[0].equals("bucket")) {
+    /** Runs a command of kvctl that must succeed, and returns its output. After a change of buckets or users, all running nodes have that change. */
+    public String administer(String... arguments) throws InterruptedException {
+        String output = setup.kvctl(nodes().get(0), arguments);
+        if (arguments[0].equals("bucket") || arguments[0].equals("user")) {
             awaitRing();
         }
+        return output;
     }
 
     /** Runs a command of {@code kvctl dev} on this cluster, such as one that causes a fault. */

@@ -16,6 +16,7 @@ import dev.quorate.benchmarks.report.Comparison;
 import dev.quorate.benchmarks.report.ResultFiles;
 import dev.quorate.benchmarks.report.Svg;
 import dev.quorate.benchmarks.report.Text;
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.sdk.ReadOptions;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -56,13 +58,26 @@ import picocli.CommandLine.Option;
             "  kvctl bench compare --rate 1000,5%%,25%%",
             "  kvctl bench compare --cold-start 2m --rate 1200",
             "  kvctl bench compare --from comparison.json --peers valkey,etcd --svg comparison.svg",
-            "  kvctl bench compare --gateway"
+            "  kvctl bench compare --gateway redis",
+            "  benchmarks/compare --gateway dynamodb --peers dynalite"
         })
 public final class BenchCompareCommand extends OwnNodesCommand {
     enum Peer {
         valkey,
         etcd,
-        cassandra
+        cassandra,
+        dynalite,
+        dynoxide;
+
+        boolean emulatesDynamoDb() {
+            return this == dynalite || this == dynoxide;
+        }
+    }
+
+    enum Api {
+        redis,
+        dynamodb,
+        both
     }
 
     @Option(
@@ -70,7 +85,7 @@ public final class BenchCompareCommand extends OwnNodesCommand {
             paramLabel = "STORE",
             split = ",",
             defaultValue = "valkey,etcd,cassandra",
-            description = "Stores to compare with. Default: ${DEFAULT-VALUE}.")
+            description = "Stores to compare with. Default: ${DEFAULT-VALUE}; with --gateway, dynalite,dynoxide.")
     private Set<Peer> peers;
 
     @Option(
@@ -157,9 +172,19 @@ public final class BenchCompareCommand extends OwnNodesCommand {
 
     @Option(
             names = "--gateway",
-            description = "Start no other store: compare Redis clients behind 'kvctl redis' with the Java SDK on one"
-                    + " linearizable bucket, with uniform keys and the first of --value-sizes.")
-    private boolean gateway;
+            paramLabel = "API",
+            arity = "0..1",
+            fallbackValue = "both",
+            description =
+                    "Measure gateways, with uniform keys and the first of --value-sizes: redis beside the Java SDK,"
+                            + " dynamodb beside two emulators, or without a value both.")
+    private @Nullable Api gateway;
+
+    @Option(names = "--dynalite", paramLabel = "PROGRAM", description = "That emulator. Default: ${DEFAULT-VALUE}.")
+    private String dynaliteProgram = "dynalite";
+
+    @Option(names = "--dynoxide", paramLabel = "PROGRAM", description = "That emulator. Default: ${DEFAULT-VALUE}.")
+    private String dynoxideProgram = "dynoxide";
 
     @Option(
             names = "--rate",
@@ -202,8 +227,8 @@ public final class BenchCompareCommand extends OwnNodesCommand {
         if (coldStart != null) {
             return compareColdStarts(coldStart);
         }
-        if (gateway) {
-            return compareGateway();
+        if (gateway != null) {
+            return compareGateways(gateway);
         }
         Outcome outcome = saved == null
                 ? new Outcome(measure())
@@ -245,7 +270,11 @@ public final class BenchCompareCommand extends OwnNodesCommand {
         LoadOptions.checkInFlight(inFlight);
         valueSizes.forEach(size -> LoadOptions.checkValueSize("--value-sizes", 1, size));
         refuseBeside("--from", "--save", "--rate", "--margin");
-        refuseBeside("--gateway", "--peers", "--mixes", "--keys", "--svg", "--from", "--rate", "--margin");
+        refuseBeside("--gateway", "--mixes", "--keys", "--svg", "--from", "--rate", "--margin");
+        require(gateway != Api.redis || !hasOption("--peers"), "--peers cannot be combined with --gateway redis");
+        require(
+                !hasOption("--peers") || peers.stream().allMatch(peer -> peer.emulatesDynamoDb() == (gateway != null)),
+                "--peers takes dynalite and dynoxide with --gateway, and the other stores without it");
         refuseBeside("--rate", "--svg", "--in-flight");
         refuseBeside("--cold-start", "--mixes", "--keys", "--value-sizes", "--key-count");
         refuseBeside("--cold-start", "--rounds", "--duration", "--warm-up", "--margin");
@@ -294,23 +323,64 @@ public final class BenchCompareCommand extends OwnNodesCommand {
         return new EtcdCluster(folder.resolve("etcd"), OtherStore.program(terminal(), etcdProgram));
     }
 
-    private ExitCode compareGateway() throws IOException, InterruptedException {
+    private ExitCode compareGateways(Api api) throws IOException, InterruptedException {
         GatewayTrial.Size size = new GatewayTrial.Size(
                 keyCount, valueSizes.iterator().next(), inFlight, options().timeout());
-        GatewayResult result;
-        try (RunningCluster cluster = start(directory("compare"), OtherStore.NODES);
-                GatewayTrial trial = new GatewayTrial(cluster, launcher().resolveSibling("kvctl"), size, this::say)) {
-            result = trial.run(warmUp, rounds, duration);
-        }
+        List<DynamoEmulator> emulators = api == Api.redis ? List.of() : emulators();
         JsonObject json = document();
         json.addProperty("keys", keyCount);
         json.addProperty("valueSize", size.valueBytes());
         json.addProperty("inFlight", inFlight);
-        json.add("cases", result.json());
-        String method = Text.format(
-                "Three nodes, %d keys with %d B, %d in flight or as many connections of Jedis; medians of %d rounds, and the geometric mean of their ratios.\n\n",
-                keyCount, size.valueBytes(), inFlight, rounds);
-        return report(json, method + result.table());
+        List<String> reports = new ArrayList<>();
+        Path kvctl = launcher().resolveSibling("kvctl");
+        try (RunningCluster cluster = start(directory("compare"), OtherStore.NODES)) {
+            if (api != Api.dynamodb) {
+                try (GatewayTrial trial = new GatewayTrial(cluster, kvctl, size, this::say)) {
+                    GatewayResult result = trial.run(warmUp, rounds, duration);
+                    json.add("cases", result.json());
+                    reports.add(Text.format(
+                            "Redis: %d keys with %d B, %d in flight or as many connections of Jedis.\n\n%s",
+                            keyCount, size.valueBytes(), inFlight, result.table()));
+                }
+            }
+            if (api != Api.redis) {
+                try (DynamoTrial trial = new DynamoTrial(cluster, kvctl, emulators, size, this::say)) {
+                    DynamoResult result = trial.run(warmUp, rounds, duration);
+                    json.add("dynamodb", result.json());
+                    reports.add(Text.format(
+                            "DynamoDB: %d small items, signed requests and one gateway. Each emulator is one process with one copy of the data.\n\n%s",
+                            keyCount, result.text()));
+                }
+            }
+        }
+        String method = "Three nodes; medians of " + rounds + " rounds, and the geometric mean of their ratios.\n\n";
+        return report(json, method + String.join("\n", reports));
+    }
+
+    /** One that no option names is left out if it is not installed. */
+    private List<DynamoEmulator> emulators() throws InterruptedException {
+        List<DynamoEmulator> emulators = new ArrayList<>();
+        for (DynamoEmulator.Kind kind : DynamoEmulator.Kind.values()) {
+            if (hasOption("--peers") && !peers.contains(Peer.valueOf(kind.name()))) {
+                continue;
+            }
+            String program = OtherStore.program(
+                    terminal(), kind == DynamoEmulator.Kind.dynalite ? dynaliteProgram : dynoxideProgram);
+            if (DynamoEmulator.runs(program)) {
+                emulators.add(new DynamoEmulator(kind, folder("-" + kind), program));
+            } else if (hasOption("--peers") || hasOption("--" + kind)) {
+                throw CommandFailure.usage("cannot run " + program + "; nothing was measured", kind.advice());
+            } else {
+                say("warning: " + kind + " is not installed, and is left out; " + kind.advice());
+            }
+        }
+        return emulators;
+    }
+
+    /** The large items of the DynamoDB gateway need that. */
+    @Override
+    protected Map<String, String> overrides() {
+        return gateway == null ? Map.of() : Map.of("QUORATE_REPLICATION_MAX_RECORD", "1MiB");
     }
 
     private JsonObject measure() throws IOException, InterruptedException {

@@ -11,7 +11,6 @@ import dev.quorate.benchmarks.load.Loads;
 import dev.quorate.benchmarks.load.Measurement;
 import dev.quorate.benchmarks.load.Mix;
 import dev.quorate.benchmarks.load.PipelineTarget;
-import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.benchmarks.load.Target;
 import dev.quorate.benchmarks.load.Turns;
 import dev.quorate.sdk.ReadOptions;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
 /** Measures the gateway for Redis clients beside the Java SDK on one linearizable bucket. The cases take turns, so that all meet the same machine. */
@@ -55,7 +53,8 @@ final class GatewayTrial implements AutoCloseable {
         this.cluster = cluster;
         this.size = size;
         this.progress = progress;
-        this.gateways = new Gateways(kvctl, cluster, BUCKET);
+        this.gateways =
+                new Gateways(kvctl, cluster, cluster.folder().token(), "redis", "--bucket=" + BUCKET, "--insecure");
     }
 
     /** @param warmUp is divided among the cases */
@@ -131,10 +130,7 @@ final class GatewayTrial implements AutoCloseable {
     private Measurement measure(Side side, int round, Duration duration) throws InterruptedException {
         ClosedLoop load =
                 Loads.closed(side.target, size.inFlight, side.mix, KeyDistribution.uniform.over(size.keys), round);
-        ServerProcesses servers =
-                new ServerProcesses(Stream.concat(cluster.processes().pids().stream(), gateways.pids().stream())
-                        .toList());
-        return Loads.measured(load, servers, duration);
+        return Loads.measured(load, gateways.withNodes(), duration);
     }
 
     @Override

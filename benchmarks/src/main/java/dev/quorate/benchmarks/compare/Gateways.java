@@ -1,6 +1,7 @@
 package dev.quorate.benchmarks.compare;
 
 import dev.quorate.benchmarks.cluster.RunningCluster;
+import dev.quorate.benchmarks.load.ServerProcesses;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -14,22 +15,31 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
-/** Processes of {@code kvctl redis} for one measurement, started by the launcher as users start them. They end with it, also after an interrupt. */
+/** Processes of {@code kvctl redis} or {@code kvctl dynamodb} for one measurement, started by the launcher as users start them. They end with it, also after an interrupt. */
 final class Gateways implements AutoCloseable {
+    private final RunningCluster cluster;
     private final List<String> command = new ArrayList<>();
     private final List<Process> processes = new CopyOnWriteArrayList<>();
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     private final Thread onInterrupt = new Thread(this::kill);
 
-    Gateways(Path kvctl, RunningCluster cluster, String bucket) {
+    /**
+     * @param token is used if the cluster has users
+     * @param arguments the command, with the options that only it has
+     */
+    Gateways(Path kvctl, RunningCluster cluster, Path token, String... arguments) {
+        this.cluster = cluster;
         ClusterFolder folder = cluster.folder();
-        command.addAll(List.of(kvctl.toString(), "redis", "--bucket=" + bucket, "--listen=127.0.0.1:0"));
+        command.add(kvctl.toString());
+        command.addAll(List.of(arguments));
+        command.add("--listen=127.0.0.1:0");
         command.addAll(
                 List.of("--output=table", "--timeout=30s", "--endpoints=" + String.join(",", cluster.addresses())));
         command.addAll(
                 Files.exists(folder.token())
-                        ? List.of("--ca=" + folder.publicAuthority(), "--token-file=" + folder.token(), "--insecure")
+                        ? List.of("--ca=" + folder.publicAuthority(), "--token-file=" + token)
                         : List.of("--ca=none"));
         Runtime.getRuntime().addShutdownHook(onInterrupt);
     }
@@ -43,7 +53,7 @@ final class Gateways implements AutoCloseable {
         processes.add(process);
         String url = process.inputReader(StandardCharsets.UTF_8)
                 .lines()
-                .filter(line -> line.startsWith("redis://"))
+                .filter(line -> line.matches("(redis|http)://.*"))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.FAILURE,
@@ -59,6 +69,11 @@ final class Gateways implements AutoCloseable {
 
     List<Long> pids() {
         return processes.stream().map(Process::pid).toList();
+    }
+
+    ServerProcesses withNodes() {
+        return new ServerProcesses(Stream.concat(cluster.processes().pids().stream(), pids().stream())
+                .toList());
     }
 
     private void kill() {

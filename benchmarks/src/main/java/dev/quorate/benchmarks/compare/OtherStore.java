@@ -51,6 +51,10 @@ public abstract class OtherStore implements AutoCloseable {
     /** Runs in the node's home. */
     abstract List<String> command(int node) throws IOException;
 
+    int nodes() {
+        return NODES;
+    }
+
     /** For clients. */
     InetSocketAddress address(int node) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort(node));
@@ -61,17 +65,17 @@ public abstract class OtherStore implements AutoCloseable {
     }
 
     final int peerPort(int node) {
-        return ports.get(NODES + node - 1);
+        return ports.get(nodes() + node - 1);
     }
 
     /** Returns when all nodes take connections of clients. */
     public void start() throws IOException, InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-        ports = freePorts(2 * NODES);
-        for (int node = 1; node <= NODES; node++) {
+        ports = freePorts(2 * nodes());
+        for (int node = 1; node <= nodes(); node++) {
             launch(node);
         }
-        for (int node = 1; node <= NODES; node++) {
+        for (int node = 1; node <= nodes(); node++) {
             InetSocketAddress address = address(node);
             await(node, () -> listens(address));
         }

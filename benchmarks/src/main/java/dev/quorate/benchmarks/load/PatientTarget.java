@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * faster than the disk; never for measuring, since it may write a key twice. Does not close its target.
  */
 public final class PatientTarget implements Target {
-    /** The last two are codes of gRPC, which etcd also gives while it elects a leader. */
+    /** The reasons of nodes; two codes of gRPC, which etcd also gives while it elects a leader; and two errors of DynamoDB's API. */
     private static final Set<String> PASSING = Set.of(
             "OVERLOADED",
             "DEADLINE",
@@ -18,7 +18,9 @@ public final class PatientTarget implements Target {
             "OUTCOME_UNKNOWN",
             "NODE_DRAINING",
             "DEADLINE_EXCEEDED",
-            "UNAVAILABLE");
+            "UNAVAILABLE",
+            "ThrottlingException",
+            "InternalServerError");
 
     private static final long PAUSE_MILLIS = 100;
     /** Nodes that fail an operation for so long do not recover, so no further one is retried. */

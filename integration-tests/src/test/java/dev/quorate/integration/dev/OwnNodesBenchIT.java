@@ -214,7 +214,7 @@ final class OwnNodesBenchIT {
             disabledReason = "it starts four gateways; set -Dredis.full=true")
     void compareMeasuresEveryRatioOfTheGateway() throws Exception {
         String report = compare(
-                "--gateway --key-count 200 --in-flight 8 --rounds 2 --warm-up 7s --duration 300ms --timeout 30s");
+                "--gateway redis --key-count 200 --in-flight 8 --rounds 2 --warm-up 7s --duration 300ms --timeout 30s");
         System.out.println(report);
 
         assertThat(report.lines().filter(line -> line.matches(".*\\|[0-9.]+ \\+- [0-9.]+\\|")))
@@ -222,6 +222,25 @@ final class OwnNodesBenchIT {
         assertThat(report.lines().filter(line -> line.matches("\\|[^|]+\\|[1-9][0-9]*\\|.*")))
                 .hasSize(7);
         assertThat(folder.resolve(".quorate/compare")).doesNotExist();
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "dynamodb.full",
+            matches = "true",
+            disabledReason = "it measures 17 calls on three servers; set -Ddynamodb.full=true")
+    void compareMeasuresEveryCallOfTheDynamoDbGateway() throws Exception {
+        String report = compare(
+                "--gateway dynamodb --key-count 200 --in-flight 4 --rounds 1 --warm-up 9s --duration 500ms --timeout 30s");
+        System.out.println(report);
+
+        // A refused request or a short answer would show that the measurement itself is wrong.
+        assertThat(report)
+                .contains("| Rate to dynalite | Rate to dynoxide |")
+                .doesNotContain("ValidationException", "SerializationException", "Signature", "MISSING");
+        assertThat(report.lines().filter(line -> line.matches("\\| [^|]+ \\| (100|400,000) \\|.*")))
+                .hasSize(17);
+        assertThat(folder.resolve(".quorate")).isEmptyDirectory();
     }
 
     /** The command fails unless each step has moved its keys. */
