@@ -139,6 +139,21 @@
                   <src>src/main/systemd/quorate-redis.service</src>
                   <dst>/usr/lib/systemd/system/quorate-redis.service</dst>
                 </data>
+                <data>
+                  <type>file</type>
+                  <src>src/main/systemd/gateway.conf</src>
+                  <dst>/usr/lib/systemd/system/quorate-redis.service.d/gateway.conf</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>src/main/systemd/quorate-dynamodb.service</src>
+                  <dst>/usr/lib/systemd/system/quorate-dynamodb.service</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>src/main/systemd/gateway.conf</src>
+                  <dst>/usr/lib/systemd/system/quorate-dynamodb.service.d/gateway.conf</dst>
+                </data>
               </dataSet>
             </configuration>
           </execution>

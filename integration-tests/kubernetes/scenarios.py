@@ -2,8 +2,10 @@
 
 import base64
 import concurrent.futures
+import json
 import math
 import re
+import shlex
 import socket
 import time
 from collections.abc import Callable
@@ -126,13 +128,16 @@ def install(site: Chart) -> str:
     switches = {
         "redis.enabled": True,
         "redis.tlsSecret": "tls",
+        "dynamodb.enabled": True,
+        "dynamodb.tlsSecret": "tls",
+        "nodes.config.replication.maxRecord": "1MiB",
         "networkPolicy.enabled": True,
         "outside.enabled": True,
         "outside.names": ["kv.example.com"],
     }
     rendered = Chart(space, "all").helm("template", switches | {"snapshots.claim": "backups", "snapshots.schedule": "@daily"})
     validate = "kubectl create --dry-run=server --warnings-as-errors"
-    space.shell(f"{rendered} | {validate} -f -; {validate} -k deploy/kubernetes; {validate} -k deploy/kubernetes/redis")
+    space.shell(f"{rendered} | {validate} -f -; for part in . redis dynamodb; do {validate} -k deploy/kubernetes/$part; done")
     space.shell(f"kubectl scale statefulset {site.name}-a --replicas 2")
     expect_guards(site)
     return ""
@@ -337,6 +342,28 @@ def redis(site: Chart) -> str:
     return ""
 
 
+def dynamodb(site: Chart) -> str:
+    """The gateway gets its user and credentials, and creates a table through the nodes' port for administration."""
+    site.upgrade(
+        {"dynamodb.enabled": True, "dynamodb.insecure": True, "dynamodb.replicas": 1, "nodes.config.replication.maxRecord": "1MiB"}
+    )
+    key, secret = base64.b64decode(site.secrets()[f"{site.name}-user-dynamodb-gateway"]["credentials"]).decode().split()
+    address = site.space.pod(f"{site.name}-dynamodb.*").address
+    table = {
+        "TableName": "carts",
+        "BillingMode": "PAY_PER_REQUEST",
+        "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+        "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}],
+    }
+    answer = site.space.shell(
+        f"curl -sS --noproxy '*' --aws-sigv4 aws:amz:local:dynamodb -u {key}:{secret} http://{address}:8000/"
+        " -H 'Content-Type: application/x-amz-json-1.0' -H 'X-Amz-Target: DynamoDB_20120810.CreateTable'"
+        f" -d {shlex.quote(json.dumps(table))}"
+    )
+    expect("TableDescription" in answer, f"the gateway answers {answer}")
+    return ""
+
+
 OF_BOTH: list[Callable[[Installation], str]] = [rollout, drain, new_addresses, lost_claim, autoscale]
 OF_THE_CHART: list[Callable[[Chart], str]] = [
     install,
@@ -352,5 +379,6 @@ OF_THE_CHART: list[Callable[[Chart], str]] = [
     reinstall,
     snapshot,
     redis,
+    dynamodb,
     *mishaps.ALL,
 ]

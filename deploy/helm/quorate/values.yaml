@@ -101,6 +101,21 @@ redis:
     requests: {cpu: 500m, memory: 1Gi}
     limits: {memory: 3Gi}
 
+# The gateway for DynamoDB clients. It needs nodes.config.replication.maxRecord, and its user is an admin, who can create tables.
+dynamodb:
+  enabled: false
+  # A table is the bucket NAMESPACE.TABLE.
+  namespace: dynamodb
+  # These four are as for redis.
+  replicas: 2
+  tlsSecret: ""
+  insecure: false
+  options: []
+  # Besides the heap of 512 MiB, answers wait in buffers outside it.
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 1536Mi}
+
 # A PodMonitor and the alerts, for the Prometheus Operator.
 monitoring:
   enabled: false

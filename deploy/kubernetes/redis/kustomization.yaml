@@ -2,8 +2,11 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  - deployment.yaml
+  - ../gateway
   - service.yaml
+patches:
+  - path: deployment.yaml
+nameSuffix: -redis
 labels:
   - pairs:
       app.kubernetes.io/name: quorate-redis

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: quorate-redis
+  name: quorate
 spec:
   ports:
     - {name: redis, port: 6379, targetPort: redis}

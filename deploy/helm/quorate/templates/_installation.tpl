@@ -30,6 +30,9 @@
 {{- if .Values.redis.enabled }}
   {{- $_ := set $users "redis-gateway" (dict "write" .Values.redis.buckets "password" true) }}
 {{- end }}
+{{- if (.Values.dynamodb).enabled }}
+  {{- $_ := set $users "dynamodb-gateway" (dict "admin" true "credentials" true) }}
+{{- end }}
 {{- $all := list }}
 {{- range $name, $rights := $users }}
   {{- $all = append $all (merge (dict "name" $name "secret" (print (include "quorate.name" $) "-user-" $name)) $rights) }}

@@ -38,7 +38,7 @@
     {{- fail (printf "nodes.config.%s is set by the chart: leave it out" $path) }}
   {{- end }}
 {{- end }}
-{{- range list "helm-test" "snapshot-job" "redis-gateway" "anonymous" }}
+{{- range list "helm-test" "snapshot-job" "redis-gateway" "dynamodb-gateway" "anonymous" }}
   {{- if hasKey $.Values.users . }}
     {{- fail (printf "users.%s has a reserved name: choose another" .) }}
   {{- end }}
@@ -65,10 +65,23 @@
     {{- fail (printf "buckets.%s has indexes, so it needs the type linearizable" $name) }}
   {{- end }}
 {{- end }}
-{{- if .Values.redis.enabled }}
-  {{- if not (or .Values.redis.tlsSecret .Values.redis.insecure) }}
-    {{- fail "redis.enabled needs redis.tlsSecret, or redis.insecure=true for a password without TLS" }}
+{{- range $api, $values := pick .Values "redis" "dynamodb" }}
+  {{- if and $values.enabled (not (or $values.tlsSecret $values.insecure)) }}
+    {{- fail (printf "%[1]s.enabled needs %[1]s.tlsSecret, or %[1]s.insecure=true to serve its clients without TLS" $api) }}
   {{- end }}
+{{- end }}
+{{- if (.Values.dynamodb).enabled }}
+  {{- if not (.Values.nodes.config.replication).maxRecord }}
+    {{- fail "dynamodb.enabled needs nodes.config.replication.maxRecord=1MiB, or items could have only 10 KiB; setting it restarts the nodes one by one" }}
+  {{- end }}
+  {{- $namespace := .Values.dynamodb.namespace }}
+  {{- range include "quorate.buckets" . | fromJsonArray }}
+    {{- if or (eq .name $namespace) (hasPrefix (print $namespace ".") .name) }}
+      {{- fail (printf "the bucket %s would belong to dynamodb.namespace, whose gateway creates its own: choose another name" .name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if .Values.redis.enabled }}
   {{- range .Values.redis.buckets }}
     {{- if or (eq . "default") (ne (dig . "type" "linearizable" $.Values.buckets) "linearizable") }}
       {{- fail (printf "redis.buckets names %s, whose type is not linearizable" .) }}

@@ -60,9 +60,7 @@ record Declarations(Installation installation, Resources resources, Answers answ
             return Optional.empty();
         }
         String certificate = resources.authority().file(Secret.CERTIFICATE);
-        List<String> missing = (account.hasPassword()
-                        ? Stream.of(Secret.TOKEN, Secret.PASSWORDS)
-                        : Stream.of(Secret.TOKEN))
+        List<String> missing = Stream.concat(Stream.of(Secret.TOKEN), account.clientFiles().stream())
                 .filter(file -> secret.file(file).isBlank())
                 .toList();
         if (!missing.isEmpty() || !secret.file(Secret.CERTIFICATE).equals(certificate)) {

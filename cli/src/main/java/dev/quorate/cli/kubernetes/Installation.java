@@ -10,6 +10,7 @@ import dev.quorate.proto.admin.v1.User;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -80,8 +81,8 @@ record Installation(
         }
     }
 
-    /** @param hasPassword whether its Secret also gets one for the clients of a Redis gateway */
-    record Account(User user, String secret, boolean hasPassword) {}
+    /** @param clientFiles those that its Secret gets for the clients of a gateway, besides the token */
+    record Account(User user, String secret, List<String> clientFiles) {}
 
     /**
      * @param leastBytes to which smaller claims are enlarged
@@ -164,6 +165,13 @@ record Installation(
                 .setAdmin(entry.isTrue("admin"))
                 .addAllRights(RightOptions.rights(entry.texts("read"), entry.texts("write")))
                 .build();
-        return new Account(user, entry.text("secret"), entry.isTrue("password"));
+        List<String> clientFiles = new ArrayList<>();
+        if (entry.isTrue("password")) {
+            clientFiles.add(Resources.Secret.PASSWORDS);
+        }
+        if (entry.isTrue("credentials")) {
+            clientFiles.add(Resources.Secret.CREDENTIALS);
+        }
+        return new Account(user, entry.text("secret"), clientFiles);
     }
 }

@@ -161,7 +161,8 @@ final class ResourceReader {
 
     private static Secret secret(Fields secret) {
         Map<String, String> files = new TreeMap<>();
-        for (String name : List.of(Secret.KEY, Secret.CERTIFICATE, Secret.TOKEN, Secret.PASSWORDS)) {
+        for (String name :
+                List.of(Secret.KEY, Secret.CERTIFICATE, Secret.TOKEN, Secret.PASSWORDS, Secret.CREDENTIALS)) {
             files.put(name, new String(Base64.getDecoder().decode(secret.text("data", name)), StandardCharsets.UTF_8));
         }
         return new Secret(ref(secret), files, annotation(secret, "cluster"));

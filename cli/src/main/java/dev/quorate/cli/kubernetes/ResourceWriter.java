@@ -96,15 +96,22 @@ record ResourceWriter(KubernetesApi api, ApiPaths paths, Installation installati
             files.put(Secret.TOKEN, NewToken.draw().text());
         }
         if (action.missing().contains(Secret.PASSWORDS)) {
-            byte[] password = new byte[PASSWORD_BYTES];
-            new SecureRandom().nextBytes(password);
-            files.put(Secret.PASSWORDS, HexFormat.of().formatHex(password));
+            files.put(Secret.PASSWORDS, newPassword());
+        }
+        if (action.missing().contains(Secret.CREDENTIALS)) {
+            files.put(Secret.CREDENTIALS, "quorate " + newPassword() + "\n");
         }
         patch(
                 paths.secret(action.secret().name()),
                 action.secret(),
                 newToken ? own(Map.of("cluster", "")) : Map.of(),
                 Map.of("stringData", files));
+    }
+
+    private static String newPassword() {
+        byte[] password = new byte[PASSWORD_BYTES];
+        new SecureRandom().nextBytes(password);
+        return HexFormat.of().formatHex(password);
     }
 
     /** It names only the uid, since the server itself changes the pod before it deletes it. */

@@ -131,6 +131,7 @@ record Resources(
         static final String CERTIFICATE = "ca.crt";
         static final String TOKEN = "token";
         static final String PASSWORDS = "passwords";
+        static final String CREDENTIALS = "credentials";
 
         String file(String name) {
             return files.getOrDefault(name, "");

@@ -80,7 +80,7 @@ final class ModelRun {
                 List.of(),
                 List.of(new Installation.NewBucket(
                         "carts", List.of(), List.of(new Installation.NewIndex("by-user", List.of("partition=user"))))),
-                List.of(new Account(shop, "shop", false)),
+                List.of(new Account(shop, "shop", List.of())),
                 new Installation.Volumes(2, true, List.of(), deletesClaims));
         controller = new InstallationController(installation, site, () -> world.now);
         metrics = new ControllerMetrics();

@@ -73,6 +73,28 @@ final class DebianPackageIT {
             wait $!
             """;
 
+    /** The same for the other gateway, on that cluster. It creates a table, for which it needs its token and the port for administration. */
+    private static final String DYNAMODB_GATEWAY = """
+            kvctl user add tables --admin --out tables.token >&2
+            install -g quorate-dynamodb -m 640 .quorate/dev/ca.crt /etc/quorate/dynamodb/
+            install -g quorate-dynamodb -m 640 tables.token /etc/quorate/dynamodb/token
+            echo 'shop secret' | install -g quorate-dynamodb -m 640 /dev/stdin /etc/quorate/dynamodb/credentials
+            unit=/usr/lib/systemd/system/quorate-dynamodb.service
+            grep -h ^RestartPreventExitStatus= $unit.d/*.conf /usr/lib/systemd/system/quorate-redis.service.d/*.conf
+            $as_user test -r /etc/quorate/dynamodb/token || echo "$user cannot read the admin's token"
+            user=$(sed -n 's/^User=//p' $unit)
+            (cd / && export HOME=/nonexistent OPTIONS='--timeout 30s --deadline 30s' &&
+                exec setpriv --reuid $user --regid $user --clear-groups sh -c "exec $(sed -n 's/^ExecStart=//p' $unit)") >url &
+            head -n 1 url
+            curl -sS --noproxy '*' --aws-sigv4 aws:amz:local:dynamodb -u shop:secret http://127.0.0.1:8000/ -o created -w '%{http_code}\\n' \\
+                -H 'Content-Type: application/x-amz-json-1.0' -H 'X-Amz-Target: DynamoDB_20120810.CreateTable' \\
+                -d '{"TableName": "carts", "BillingMode": "PAY_PER_REQUEST", "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+                    "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}]}'
+            cat created >&2
+            kill $!
+            wait $!
+            """;
+
     private static final String PURGE = """
             kvctl dev down --wipe >&2
             dpkg --purge quorate >&2
@@ -100,12 +122,13 @@ final class DebianPackageIT {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void installsRunsTheQuickStartAndLeavesNothingAfterAPurge() throws Exception {
-        Ended probe = isolated("dpkg --status adduser; test -x /usr/bin/java; command -v setpriv");
-        assumeTrue(probe.exitCode() == 0, "this needs root, overlay mounts, dpkg and Debian's Java: " + probe.err());
+        Ended probe = isolated("dpkg --status adduser; test -x /usr/bin/java; command -v setpriv; command -v curl");
+        assumeTrue(
+                probe.exitCode() == 0, "this needs root, overlay mounts, dpkg, curl and Debian's Java: " + probe.err());
         Files.copy(ThisRelease.debianPackage(), folder.resolve("quorate.deb"));
         ReadmeCommands quickStart = ReadmeCommands.quickStart();
 
-        Ended ended = isolated(INSTALL + quickStart.script("kvctl") + GATEWAY + PURGE);
+        Ended ended = isolated(INSTALL + quickStart.script("kvctl") + GATEWAY + DYNAMODB_GATEWAY + PURGE);
 
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         quickStart.assertOutputsIn(folder);
@@ -120,7 +143,12 @@ final class DebianPackageIT {
                         "quorate-redis cannot read the node's file",
                         "redis://127.0.0.1:6379/0",
                         "+OK",
-                        ":1");
+                        ":1",
+                        "RestartPreventExitStatus=2",
+                        "RestartPreventExitStatus=2",
+                        "quorate-redis cannot read the admin's token",
+                        "http://127.0.0.1:8000",
+                        "200");
     }
 
     /** That file has the only copy of the node's keys. */

@@ -57,6 +57,11 @@ final class KubernetesIT {
     }
 
     @Test
+    void theDynamoDbGatewayCreatesATable() throws Exception {
+        play("dynamodb");
+    }
+
+    @Test
     void aSnapshotIsStoredAndRestored() throws Exception {
         play("snapshot");
     }

@@ -27,8 +27,10 @@ final class ManifestsIT {
     private static final String REPOSITORY = System.getProperty("repository");
     private static final String TEMPLATE =
             "helm template db \"$REPOSITORY/deploy/helm/quorate\" -n shop --set 'image.repository=quorate,zones={a,b,c}'";
+    private static final String DYNAMODB =
+            "dynamodb.enabled=true,dynamodb.tlsSecret=tls,nodes.config.replication.maxRecord=1MiB";
     private static final String SWITCHES =
-            "redis.enabled=true,redis.tlsSecret=tls,snapshots.store=s3://backups,snapshots.schedule=@daily";
+            DYNAMODB + ",redis.enabled=true,redis.tlsSecret=tls,snapshots.store=s3://backups,snapshots.schedule=@daily";
 
     @TempDir
     private Path folder;
@@ -76,6 +78,13 @@ final class ManifestsIT {
                 "snapshots.store=s3://backups,snapshots.proxy=http://user:password@proxy:3128|snapshots.proxy",
                 "snapshots.noProxy={.internal}|needs snapshots.proxy",
                 "redis.enabled=true|redis.tlsSecret",
+                "dynamodb.enabled=true|dynamodb.tlsSecret",
+                "dynamodb.enabled=true,dynamodb.insecure=true|needs nodes.config.replication.maxRecord",
+                "dynamodb.namespace=a.b|dynamodb.namespace",
+                "dynamodb.namespace=default|dynamodb.namespace",
+                "dynamodb.options={deadline}|dynamodb.options",
+                DYNAMODB + ",buckets.dynamodb.type=latest|the bucket dynamodb would belong to dynamodb.namespace",
+                "users.dynamodb-gateway.admin=true|users.dynamodb-gateway",
                 "outside.enabled=true|outside.names",
             })
     void aWrongValueIsRefusedByName(String values, String pattern) throws Exception {
@@ -178,13 +187,15 @@ final class ManifestsIT {
         succeeds("promtool check rules rules.json");
     }
 
-    @Test
-    void theGatewaysOptionsFitItsSecretsAndPorts() throws Exception {
-        Manifests manifests = new Manifests(succeeds("kubectl kustomize \"$REPOSITORY/deploy/kubernetes/redis\""));
-        JsonElement pod = Manifests.at(manifests.object("Deployment", "quorate-redis"), "spec/template/spec");
+    /** Returns the arguments of the pod's command. */
+    private static String[] assertListensAtItsPorts(Manifests manifests, String name, String api) {
+        JsonElement pod = Manifests.at(manifests.object("Deployment", name), "spec/template/spec");
         String[] arguments = new Gson().fromJson(Manifests.at(pod, "containers/0/args"), String[].class);
         ParseResult options = KvctlModel.allCommands().parseArgs(arguments).subcommand();
 
+        assertThat(options.commandSpec().name()).isEqualTo(api);
+        assertThat(Manifests.at(manifests.object("Service", name), "spec/ports/0/targetPort"))
+                .isEqualTo(Manifests.at(pod, "containers/0/ports/0/name"));
         assertThat(options.matchedOptionValue("--listen", ""))
                 .isEqualTo("0.0.0.0:"
                         + Manifests.at(pod, "containers/0/ports/0/containerPort")
@@ -193,17 +204,47 @@ final class ManifestsIT {
                 .isEqualTo("0.0.0.0:"
                         + Manifests.at(pod, "containers/0/ports/1/containerPort")
                                 .getAsInt());
+        return arguments;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"redis,passwords,password", "dynamodb,credentials,credentials"})
+    void theChartGivesEachGatewayTheSecretOfItsClients(String api, String file, String flag) throws Exception {
+        Manifests manifests = chart(SWITCHES);
+        String user = api + "-gateway";
+
+        assertThat(assertListensAtItsPorts(manifests, "db-quorate-" + api, api))
+                .containsOnlyOnce("--" + flag + "-file=/etc/quorate/user/" + file)
+                .contains("--listen-certificate=/etc/quorate/tls/tls.crt")
+                .doesNotContain("--insecure");
+        assertThat(Manifests.at(
+                                manifests.object("Deployment", "db-quorate-" + api),
+                                "spec/template/spec/volumes/1/secret")
+                        .toString())
+                .contains("\"db-quorate-user-" + user + "\"", "\"key\":\"" + file + "\"");
+        assertThat(succeeds(TEMPLATE + " --set '" + SWITCHES + "'"))
+                .containsPattern("\\{(?=[^}]*\"" + flag + "\":true)[^}]*\"name\":\"" + user + "\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"redis,passwords", "dynamodb,credentials"})
+    void aGatewaysOptionsFitItsSecretsAndPorts(String api, String file) throws Exception {
+        Manifests manifests =
+                new Manifests(succeeds("kubectl kustomize \"$REPOSITORY/deploy/kubernetes/" + api + "\""));
+        JsonElement pod = Manifests.at(manifests.object("Deployment", "quorate-" + api), "spec/template/spec");
+
+        String[] arguments = assertListensAtItsPorts(manifests, "quorate-" + api, api);
         String mount =
                 Manifests.at(pod, "containers/0/volumeMounts/0/mountPath").getAsString();
         assertThat(Stream.of(arguments).filter(argument -> argument.contains("=/")))
                 .hasSize(5)
                 .allMatch(argument -> argument.contains("=" + mount + "/"));
         String sources = "volumes/0/projected/sources/";
-        assertThat(Files.readString(Path.of(REPOSITORY, "docs/operate/redis-gateway.md")))
+        assertThat(Files.readString(Path.of(REPOSITORY, "docs/operate/" + api + "-gateway.md")))
                 .contains(
                         "secret generic "
                                 + Manifests.at(pod, sources + "0/secret/name").getAsString()
-                                + " --from-file=ca.crt --from-file=token --from-file=passwords",
+                                + " --from-file=ca.crt --from-file=token --from-file=" + file,
                         "secret tls "
                                 + Manifests.at(pod, sources + "1/secret/name").getAsString() + " ");
     }

@@ -33,6 +33,7 @@ final class VersionsTest {
                 new Place("examples/node/package.json", NPM),
                 new Place("deploy/kubernetes/kustomization.yaml", "newTag: (\\S+)"),
                 new Place("deploy/kubernetes/redis/kustomization.yaml", "newTag: (\\S+)"),
+                new Place("deploy/kubernetes/dynamodb/kustomization.yaml", "newTag: (\\S+)"),
                 new Place("deploy/helm/quorate/Chart.yaml", "(?m)^(?:version|appVersion): (\\S+)"),
                 new Place("CHANGELOG.md", "(?s)\\A.*?\n## ([0-9]\\S*)"),
                 new Place("docs/operate/install.md", "(?:`kvnode|rack1) +([0-9][0-9.]+)"),

@@ -1,35 +1,40 @@
-{{- if .Values.redis.enabled -}}
+{{- $kinds := dict "redis" (dict "port" 6379 "option" "--password-file" "file" "passwords") }}
+{{- $_ := set $kinds "dynamodb" (dict "port" 8000 "option" "--credentials-file" "file" "credentials") }}
+{{- range $api, $kind := $kinds }}
+{{- $values := get $.Values $api | default dict }}
+{{- if $values.enabled }}
+---
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "quorate.metadata" (list . "redis" "-redis") | nindent 2 }}
+  {{- include "quorate.metadata" (list $ $api (print "-" $api)) | nindent 2 }}
 spec:
   selector:
-    {{- include "quorate.labels" (list . "redis") | nindent 4 }}
+    {{- include "quorate.labels" (list $ $api) | nindent 4 }}
   ports:
-    - {name: redis, port: 6379, targetPort: redis}
+    - {name: {{ $api }}, port: {{ $kind.port }}, targetPort: {{ $api }}}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "quorate.metadata" (list . "redis" "-redis") | nindent 2 }}
+  {{- include "quorate.metadata" (list $ $api (print "-" $api)) | nindent 2 }}
 spec:
-  replicas: {{ .Values.redis.replicas }}
+  replicas: {{ $values.replicas }}
   strategy:
     rollingUpdate: {maxUnavailable: 0}
   # At a restore, the pods wait for the nodes.
   progressDeadlineSeconds: 86400
   selector:
     matchLabels:
-      {{- include "quorate.labels" (list . "redis") | nindent 6 }}
+      {{- include "quorate.labels" (list $ $api) | nindent 6 }}
   template:
     metadata:
       labels:
-        {{- include "quorate.labels" (list . "redis") | nindent 8 }}
+        {{- include "quorate.labels" (list $ $api) | nindent 8 }}
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
     spec:
-      {{- include "quorate.pod" (list . dict) | nindent 6 }}
+      {{- include "quorate.pod" (list $ dict) | nindent 6 }}
       automountServiceAccountToken: false
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
@@ -37,29 +42,32 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              {{- include "quorate.labels" (list . "redis") | nindent 14 }}
+              {{- include "quorate.labels" (list $ $api) | nindent 14 }}
       containers:
         - name: gateway
           command: [kvctl, --token-file=/etc/quorate/user/token]
           args:
-            - redis
-            - --listen=0.0.0.0:6379
+            - {{ $api }}
+            - --listen=0.0.0.0:{{ $kind.port }}
             - --metrics=0.0.0.0:7404
-            - --password-file=/etc/quorate/user/passwords
-            {{- range .Values.redis.buckets }}
+            - {{ $kind.option }}=/etc/quorate/user/{{ $kind.file }}
+            {{- range $values.buckets }}
             - --bucket={{ . }}
             {{- end }}
-            {{- if .Values.redis.tlsSecret }}
+            {{- with $values.namespace }}
+            - --namespace={{ . }}
+            {{- end }}
+            {{- if $values.tlsSecret }}
             - --listen-certificate=/etc/quorate/tls/tls.crt
             - --listen-certificate-key=/etc/quorate/tls/tls.key
             {{- else }}
             - --insecure
             {{- end }}
-            {{- range .Values.redis.options }}
+            {{- range $values.options }}
             - {{ quote . }}
             {{- end }}
           ports:
-            - {name: redis, containerPort: 6379}
+            - {name: {{ $api }}, containerPort: {{ $kind.port }}}
             - {name: monitoring, containerPort: 7404}
           startupProbe:
             httpGet: {path: /servingz, port: monitoring}
@@ -78,15 +86,16 @@ spec:
             preStop:
               exec:
                 command: [sleep, "5"]
-          resources: {{ toJson .Values.redis.resources }}
-          {{- include "quorate.client" . | nindent 10 }}
-            {{- if .Values.redis.tlsSecret }}
+          resources: {{ toJson $values.resources }}
+          {{- include "quorate.client" $ | nindent 10 }}
+            {{- if $values.tlsSecret }}
             - {name: tls, mountPath: /etc/quorate/tls, readOnly: true}
             {{- end }}
       volumes:
-        {{- include "quorate.clientVolumes" (list . "redis-gateway" "passwords") | nindent 8 }}
-        {{- with .Values.redis.tlsSecret }}
+        {{- include "quorate.clientVolumes" (list $ (print $api "-gateway") $kind.file) | nindent 8 }}
+        {{- with $values.tlsSecret }}
         - name: tls
           secret: {secretName: {{ quote . }}, defaultMode: 288}
         {{- end }}
+{{- end }}
 {{- end }}

@@ -1,0 +1,17 @@
+# kubectl apply -k deploy/kubernetes/dynamodb; docs/operate/dynamodb-gateway.md has the steps before it.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../gateway
+  - service.yaml
+patches:
+  - path: deployment.yaml
+nameSuffix: -dynamodb
+labels:
+  - pairs:
+      app.kubernetes.io/name: quorate-dynamodb
+    includeSelectors: true
+# The image of the nodes. Set newName to your registry.
+images:
+  - name: quorate
+    newTag: 1.4.0
