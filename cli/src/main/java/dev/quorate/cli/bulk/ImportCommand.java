@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +55,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl import carts.jsonl.gz --bucket carts",
             "  kvctl import users.csv --key-column email --row-as-json --dry-run",
             "  kvctl import export/ --key-attribute id --ttl-attribute expiresAt",
+            "  kvctl import export/ --table orders",
             "  kvctl import --from redis://localhost:6379/0 --bucket sessions"
         })
 public final class ImportCommand extends KvctlCommand {
@@ -68,6 +70,19 @@ public final class ImportCommand extends KvctlCommand {
             paramLabel = "NAME",
             description = "The bucket to write. Default: the one that a row names, or else default.")
     private @Nullable String bucket;
+
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            description =
+                    "Load an export of DynamoDB into this table of 'kvctl dynamodb', which must exist. Its definition gives the keys and the TTL.")
+    private @Nullable String table;
+
+    @Option(
+            names = "--namespace",
+            paramLabel = "NAME",
+            description = "With --table: that of the gateway. Default: dynamodb.")
+    private String namespace = "dynamodb";
 
     @Option(
             names = "--from",
@@ -105,7 +120,8 @@ public final class ImportCommand extends KvctlCommand {
     @Option(
             names = "--max-errors",
             paramLabel = "NUMBER",
-            description = "Stop when more rows than this have failed. Default: 1000.")
+            description =
+                    "Stop when more rows than this have failed. Default: 1000; with --table, a bad row stops the import before its first write.")
     private long maxErrors = 1000;
 
     @Option(
@@ -128,6 +144,7 @@ public final class ImportCommand extends KvctlCommand {
     private final Tally tally = new Tally(this::say);
     private long unconfirmed;
     private boolean mayRefuseLongLives;
+    private boolean stopsAtBadRow;
 
     private interface Source {
         void read(RowSink sink) throws InterruptedException;
@@ -139,6 +156,9 @@ public final class ImportCommand extends KvctlCommand {
         Pace pace = bulk.pace();
         if (from == null) {
             FileSource source = new FileSource(files.isEmpty() ? List.of("-") : files, fileOptions, terminal());
+            if (table != null) {
+                return importTable(table, source, pace);
+            }
             store(source::readFiles, source::read, pace);
             return report(Map.of());
         }
@@ -147,7 +167,55 @@ public final class ImportCommand extends KvctlCommand {
         return report(redis.otherTypes());
     }
 
+    private ExitCode importTable(String name, FileSource source, Pace pace) throws IOException, InterruptedException {
+        stopsAtBadRow = !dryRun && !hasOption("--max-errors");
+        maxErrors = stopsAtBadRow ? 0 : maxErrors;
+        try (RotatingConnection nodes =
+                new RotatingConnection(Endpoint.of(options()), options().timeout(), pace)) {
+            GatewayTable target = GatewayTable.read(nodes, nodes.patiently(TimedTopology::of), namespace, name);
+            bucket = target.bucket();
+            source.useTable(target.definition());
+            store(source::readFiles, source::read, pace);
+            ExitCode reported = report(Map.of());
+            if (!dryRun && !target.isCurrent(nodes)) {
+                throw new CommandFailure(
+                        ExitCode.PARTIAL,
+                        "the table " + name
+                                + " was deleted or its TTL was changed during the import, so items may be missing or have a wrong expiry",
+                        "run the command again");
+            }
+            return reported;
+        }
+    }
+
+    private boolean hasOption(String name) {
+        return spec().commandLine().getParseResult().hasMatchedOption(name);
+    }
+
+    private List<String> namesOfFileOptions() {
+        return Objects.requireNonNull(spec().mixins().get("files")).options().stream()
+                .map(OptionSpec::longestName)
+                .toList();
+    }
+
+    private void checkTableOptions(String name) {
+        List<String> refused = new ArrayList<>(List.of("--bucket", "--from"));
+        refused.addAll(namesOfFileOptions());
+        refused.removeAll(List.of("--format", "--encoding"));
+        for (String option : refused) {
+            CommandFailure.require(
+                    !hasOption(option),
+                    option + " cannot be combined with --table, whose definition says how items are stored");
+        }
+        CommandFailure.require(fileOptions.allowDynamoDb(), "--table reads only the format dynamodb");
+        GatewayTable.checkNames(namespace, name);
+    }
+
     private void checkOptions() {
+        CommandFailure.require(table != null || !hasOption("--namespace"), "--namespace needs --table");
+        if (table != null) {
+            checkTableOptions(table);
+        }
         CommandFailure.require(
                 parallel >= 1 && parallel <= RowWriters.MOST_THREADS,
                 "--parallel must be 1 to " + RowWriters.MOST_THREADS + ", not " + parallel);
@@ -164,11 +232,8 @@ public final class ImportCommand extends KvctlCommand {
             return;
         }
         CommandFailure.require(files.isEmpty(), "FILE and --from exclude each other");
-        for (OptionSpec option :
-                Objects.requireNonNull(spec().mixins().get("files")).options()) {
-            CommandFailure.require(
-                    !spec().commandLine().getParseResult().hasMatchedOption(option.longestName()),
-                    option.longestName() + " applies to files, not to --from");
+        for (String option : namesOfFileOptions()) {
+            CommandFailure.require(!hasOption(option), option + " applies to files, not to --from");
         }
     }
 
@@ -204,13 +269,19 @@ public final class ImportCommand extends KvctlCommand {
 
     /** Reads the rows once without writing, so that whatever stops the import does so before the first write. Rows that fail are named later. */
     private void rehearse(Source source, TimedTopology cluster) throws IOException, InterruptedException {
-        Tally checked = new Tally(message -> {});
+        AtomicReference<String> lastMessage = new AtomicReference<>("");
+        Tally checked = new Tally(lastMessage::set);
         try {
             Progress.during(
                     terminal(), () -> Progress.count(checked.total(), "row") + " checked, none imported", () -> {
                         try {
                             source.read(new Sink(cluster, checked, null));
                         } catch (CommandFailure failure) {
+                            if (stopsAtBadRow && checked.of(Outcome.FAILED) > 0) {
+                                throw CommandFailure.usage(
+                                        String.valueOf(lastMessage.get()).replaceFirst("^failed: ", ""),
+                                        "correct the item or the table; --dry-run lists all such items, and --max-errors imports the others");
+                            }
                             // The import itself names those rows, and stops at the same line or before it.
                             if (checked.of(Outcome.FAILED) <= maxErrors) {
                                 throw failure;

@@ -16,6 +16,10 @@ final class BadRowException extends Exception {
     /** Input for a message: short, and without characters that would control the terminal. */
     static String quote(String input) {
         String shown = input.length() > LONGEST_QUOTE ? input.substring(0, LONGEST_QUOTE) + "..." : input;
-        return "'" + shown.replaceAll("[\\p{Cc}\\p{Cs}&&[^\t]]", "?") + "'";
+        return "'" + printable(shown) + "'";
+    }
+
+    static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Cs}&&[^\t]]", "?");
     }
 }

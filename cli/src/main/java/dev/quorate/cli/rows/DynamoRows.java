@@ -3,9 +3,9 @@ package dev.quorate.cli.rows;
 import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.dynamodb.items.ItemExpiry;
 import java.math.BigDecimal;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,14 +20,8 @@ import org.jspecify.annotations.Nullable;
  * names that differ in letter case are different attributes, so an item never expires by another one than the user named.
  */
 final class DynamoRows implements JsonLines.Mapping {
-    /** DynamoDB never deletes an item whose TTL is further in the past. */
-    private static final Duration OLDEST_TTL = Duration.ofDays(5 * 365 + 1);
-
-    private static final Duration LONGEST_LIFE = Duration.ofDays(3650);
     /** DynamoDB's own limit. Each level keeps a copy of the text below it. */
     private static final int DEEPEST = 32;
-    /** Ten times the 400 KB that an item may have, for escapes and the names of types. */
-    private static final int LONGEST_ROW_CHARS = 4_000_000;
 
     /** Has room for every number of DynamoDB, and bounds the digits of its plain form. */
     private static final Pattern SHORT_NUMBER = Pattern.compile("\\d{1,200}(\\.\\d{1,200})?([eE][+-]?\\d{1,3})?");
@@ -53,18 +47,7 @@ final class DynamoRows implements JsonLines.Mapping {
 
     @Override
     public Row row(Row.Origin origin, String json) throws BadRowException {
-        if (json.length() > LONGEST_ROW_CHARS) {
-            throw new BadRowException("the row has more than " + LONGEST_ROW_CHARS + " characters");
-        }
-        JsonValue.Members line = JsonValue.parseObject(json);
-        JsonValue item = line.get("Item");
-        if (item == null) {
-            if (line.get("Keys") != null) {
-                throw CommandFailure.usage(
-                        origin + ": this is an incremental export of DynamoDB", "import a full export");
-            }
-            throw new BadRowException("it has no field 'Item', which each line of DynamoDB's export has");
-        }
+        JsonValue item = ExportLine.parse(origin, json).item();
         JsonValue.Members attributes = item.object("'Item'");
         if (options.keys.isEmpty()) {
             throw CommandFailure.usage(
@@ -133,12 +116,10 @@ final class DynamoRows implements JsonLines.Mapping {
         }
         JsonValue attribute = attributes.exactly(name);
         String number = attribute == null ? "" : typed(attribute).text("N");
-        if (JsonNumbers.isNumber(number)) {
-            double seconds = Math.ceil(Double.parseDouble(number));
-            double left = seconds - (double) clock.instant().getEpochSecond();
-            if (left >= (double) -OLDEST_TTL.toSeconds() && left <= (double) LONGEST_LIFE.toSeconds()) {
-                return Instant.ofEpochSecond((long) seconds);
-            }
+        Instant expiry =
+                JsonNumbers.isNumber(number) ? ItemExpiry.ofSeconds(Double.parseDouble(number), clock.instant()) : null;
+        if (expiry != null) {
+            return expiry;
         }
         if (attribute == null && !otherSpelling(attributes, name).isEmpty()) {
             Hazard.LETTER_CASE.stop(

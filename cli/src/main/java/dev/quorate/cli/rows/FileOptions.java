@@ -153,6 +153,11 @@ public final class FileOptions {
         bucketSeparator = separator;
     }
 
+    /** Whether the files may be exports of DynamoDB. */
+    public boolean allowDynamoDb() {
+        return format == null || format == Format.dynamodb;
+    }
+
     boolean hasBackslashEscapes() {
         return escapes == Escapes.backslash;
     }

@@ -3,6 +3,7 @@ package dev.quorate.cli.rows;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.dynamodb.tables.TableDefinition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the files of one import in the order in which they were named, each in its format. */
 public final class FileSource {
@@ -21,6 +23,7 @@ public final class FileSource {
     private final InputFiles files;
     private final FileOptions options;
     private final Terminal terminal;
+    private @Nullable TableDefinition table;
 
     /** Checks that all files exist, and that they are whole as far as their checksums and manifests tell. */
     public FileSource(List<String> names, FileOptions options, Terminal terminal) {
@@ -28,6 +31,11 @@ public final class FileSource {
         this.terminal = terminal;
         options.check();
         files = new InputFiles(names, terminal.workingDirectory(), Instant.now());
+    }
+
+    /** Reads all files as exports of DynamoDB, for this table of the gateway. Call it before the first row is read. */
+    public void useTable(TableDefinition definition) {
+        table = definition;
     }
 
     /** As {@link #read}, without the pipes, which can be read only once. */
@@ -43,12 +51,13 @@ public final class FileSource {
     private void read(List<InputFiles.Input> inputs, RowSink sink) throws InterruptedException {
         files.requireWholeExports(sink);
         files.warnings().forEach(warning -> sink.warn(new Row.Origin(warning.source(), 0), warning.text()));
+        ItemRows items = table == null ? null : new ItemRows(table, sink.clock(), sink);
         for (InputFiles.Input input : inputs) {
             Row.Origin origin = new Row.Origin(input.name(), 0);
             Path path = input.path();
             CountingSink counting = new CountingSink(sink);
             try (InputStream in = path == null ? terminal.in() : Files.newInputStream(path)) {
-                read(input.name(), in, options, sink.clock(), counting);
+                read(input.name(), in, options, sink.clock(), counting, items);
                 if (path != null
                         && input.bytes().isPresent()
                         && Files.exists(path)
@@ -70,12 +79,20 @@ public final class FileSource {
 
     static void read(String name, InputStream in, FileOptions options, Clock clock, RowSink sink)
             throws InterruptedException {
+        read(name, in, options, clock, sink, null);
+    }
+
+    /** @param items null unless the rows go into a table of the gateway */
+    private static void read(
+            String name, InputStream in, FileOptions options, Clock clock, RowSink sink, @Nullable ItemRows items)
+            throws InterruptedException {
         try {
             TextInput text = TextInput.open(name, in, options.encoding);
             Format format = options.format == null ? detect(text, options) : options.format;
-            switch (format) {
+            switch (items == null ? format : Format.dynamodb) {
                 case jsonl -> new JsonLines(text).read(new JsonRows(options, clock, sink), sink);
-                case dynamodb -> new JsonLines(text).read(new DynamoRows(options, clock, sink), sink);
+                case dynamodb ->
+                    new JsonLines(text).read(items == null ? new DynamoRows(options, clock, sink) : items, sink);
                 case csv, tsv -> new TableRows(text, options, clock, sink).read(format);
             }
             text.reader().close();
