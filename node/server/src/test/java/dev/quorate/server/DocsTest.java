@@ -88,7 +88,8 @@ class DocsTest {
                     .filteredOn(name -> !removed.contains("`" + name + "`"))
                     // kvctl has those.
                     .filteredOn(name -> !metrics.contains(name)
-                            && !name.matches("quorate_(backup|snapshot|machines|autoscale|controller|redis).*"))
+                            && !name.matches(
+                                    "quorate_(backup|snapshot|machines|autoscale|controller|redis|dynamodb).*"))
                     .isEmpty();
             assertThat(found("`((?:storage|replication|handoff|transfer|limits|listen|join)\\.[a-zA-Z]+)`", page))
                     .as("%s", page)
