@@ -113,7 +113,7 @@ final class DynamoTarget implements Target {
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 0, MILLISECONDS).syncUninterruptibly();
+        var unused = loop.shutdownGracefully(0, 0, MILLISECONDS).syncUninterruptibly();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // A connection that fails is closed, which ends its request.

@@ -38,9 +38,12 @@ class DynamoTargetTest {
                 assertThat(failures(emulator, table::put, table.items())).isEmpty();
             }
 
-            List<LongFunction<Request>> calls = List.of(plain::update, plain::batchWrite, plain::batchGet, item -> plain.scan(), sorted::query);
+            List<LongFunction<Request>> calls =
+                    List.of(plain::update, plain::batchWrite, plain::batchGet, item -> plain.scan(), sorted::query);
             for (LongFunction<Request> call : calls) {
-                assertThat(failures(emulator, call, 2)).as(call.apply(0).operation()).isEmpty();
+                assertThat(failures(emulator, call, 2))
+                        .as(call.apply(0).operation())
+                        .isEmpty();
             }
             if (kind.hasTransactions) {
                 assertThat(failures(emulator, plain::transaction, 1)).isEmpty();
@@ -51,7 +54,8 @@ class DynamoTargetTest {
         assertThat(folder).isEmptyDirectory();
     }
 
-    private static Map<String, Long> failures(DynamoEmulator emulator, LongFunction<Request> request, long items) throws InterruptedException {
+    private static Map<String, Long> failures(DynamoEmulator emulator, LongFunction<Request> request, long items)
+            throws InterruptedException {
         try (Target target = connect(emulator, request)) {
             return Loads.once(Target.Operation.PUT, target, 0, items);
         }

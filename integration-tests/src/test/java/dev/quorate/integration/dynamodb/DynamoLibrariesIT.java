@@ -54,7 +54,15 @@ final class DynamoLibrariesIT {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"python/boto3", "python/pynamodb", "python/manual", "node/aws-sdk", "node/electrodb", "java/AwsSdk", "go/sdk"})
+            strings = {
+                "python/boto3",
+                "python/pynamodb",
+                "python/manual",
+                "node/aws-sdk",
+                "node/electrodb",
+                "java/AwsSdk",
+                "go/sdk"
+            })
     void aLibraryWorks(String test) throws Exception {
         Map<String, String> environment = Map.of(
                 "AWS_ENDPOINT_URL_DYNAMODB", gateway.url().toString(),
