@@ -250,7 +250,9 @@ final class Session {
         if (plan.parts().stream().anyMatch(part -> !part.keys().isEmpty())) {
             refusedChanges.requireUsableKeys();
         }
-        return services.plans().jobOf(database, plan, condition);
+        return watch == null || condition != null
+                ? services.plans().jobOf(database, plan, condition)
+                : watch.jobMeanwhile(database, plan);
     }
 
     private Job onAllKeys(Command command, List<Bytes> arguments) {
@@ -261,6 +263,9 @@ final class Session {
         }
         if (!isFlushMode(arguments)) {
             throw CommandError.syntax();
+        }
+        if (watch != null) {
+            watch.forgetReads();
         }
         return command == Command.FLUSHDB
                 ? services.scans().flush(database, database)

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Parts of a plan that are applied together or not at all. */
@@ -25,14 +26,22 @@ final class PlanUnit implements Unit<KeyState, Reply> {
     private final Plan plan;
     private final Set<Key> keys;
     private final @Nullable Watch watch;
+    private final @Nullable Consumer<Drafts<KeyState>> reader;
 
     /** @param keys those of the plan and of the watch */
-    PlanUnit(Plans plans, String bucket, Plan plan, Set<Key> keys, @Nullable Watch watch) {
+    PlanUnit(
+            Plans plans,
+            String bucket,
+            Plan plan,
+            Set<Key> keys,
+            @Nullable Watch watch,
+            @Nullable Consumer<Drafts<KeyState>> reader) {
         this.plans = plans;
         this.bucket = bucket;
         this.plan = plan;
         this.keys = keys;
         this.watch = watch;
+        this.reader = reader;
     }
 
     @Override
@@ -40,10 +49,10 @@ final class PlanUnit implements Unit<KeyState, Reply> {
         return keys;
     }
 
-    /** The reads of one key share a step. Those of several would hold up all who use any of these keys. */
+    /** The reads of one key share a step. Those of several would hold up all who use any of these keys, and a shared step may have no version for a reader. */
     @Override
     public boolean passesQueues() {
-        return plan.onlyReads() && keys.size() > 1;
+        return plan.onlyReads() && (keys.size() > 1 || reader != null);
     }
 
     @Override
@@ -62,6 +71,9 @@ final class PlanUnit implements Unit<KeyState, Reply> {
             return Reply.NIL_ARRAY;
         }
         plans.sightings().note(keys, drafts);
+        if (reader != null) {
+            reader.accept(drafts);
+        }
         Keyspace keyspace = new Database(bucket, drafts);
         List<Reply> replies = new ArrayList<>(plan.parts().size());
         long weightBytes = 0;

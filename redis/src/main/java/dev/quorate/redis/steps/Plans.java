@@ -2,6 +2,7 @@ package dev.quorate.redis.steps;
 
 import dev.quorate.gateway.refusals.Limits;
 import dev.quorate.gateway.refusals.Refusal;
+import dev.quorate.gateway.steps.Drafts;
 import dev.quorate.gateway.steps.Steps;
 import dev.quorate.gateway.store.Key;
 import dev.quorate.redis.commands.KeyState;
@@ -12,6 +13,7 @@ import dev.quorate.redis.protocol.SizeLimit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes jobs of plans. A plan is one unit, and so atomic, unless it exceeds the limits of a transaction. Confined to the loop. */
@@ -40,12 +42,17 @@ public final class Plans {
      * @throws Refusal if the plan is too large; the watch has not ended then
      */
     public Job jobOf(int database, Plan plan, @Nullable Watch watch) {
+        return jobOf(database, plan, watch, null);
+    }
+
+    /** @param reader sees the versions on which a plan that only reads has run, unless the plan is divided */
+    Job jobOf(int database, Plan plan, @Nullable Watch watch, @Nullable Consumer<Drafts<KeyState>> reader) {
         if (plan.parts().isEmpty() && watch == null) {
             return Job.of(plan.answer().apply(List.of()));
         }
         String bucket = buckets.get(database);
-        Set<Key> keys = new LinkedHashSet<>(watch == null ? Set.of() : watch.keys());
-        long keyBytes = keys.stream().mapToLong(key -> key.name().length).sum();
+        Set<Key> keys = watch == null ? new LinkedHashSet<>() : watch.settle();
+        long keyBytes = WatchMemory.nameBytesOf(keys);
         Refusal excess = Limits.excess("uses of keys", plan.parts().size(), MAX_PARTS_OF_UNIT);
         for (int i = 0; excess == null && i < plan.parts().size(); i++) {
             for (Bytes name : plan.parts().get(i).keys()) {
@@ -54,7 +61,7 @@ public final class Plans {
             excess = Limits.excessOfKeys(keys.size(), keyBytes);
         }
         if (excess == null) {
-            return new AtomicJob(this, bucket, plan, keys, watch);
+            return new AtomicJob(this, bucket, plan, keys, watch, reader);
         }
         if (!mayDivide(plan, watch)) {
             throw withAdvice(excess, plan, watch);

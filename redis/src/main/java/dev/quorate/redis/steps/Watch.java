@@ -13,6 +13,7 @@ import dev.quorate.redis.commands.Plan;
 import dev.quorate.redis.protocol.Bytes;
 import dev.quorate.redis.protocol.Reply;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,21 +24,17 @@ import java.util.concurrent.atomic.AtomicLong;
  * may ask {@link #holds} once all its {@code WATCH} commands have ended.
  */
 public final class Watch {
-    /** What a watched key takes on the heap beside its name. */
-    private static final int KEY_BYTES = 256;
-
-    /** A watch may always hold this much, so that others' large commands cannot stop small transactions. */
-    private static final int SMALL_BYTES = 8 << 10;
-
     private final Plans plans;
-    private final Budget budget;
+    private final WatchMemory memory;
+    private final GuardedReads guarded;
     private final Map<Key, WatchedKey> watched = new LinkedHashMap<>();
     private long nameBytes;
 
     /** @param budget counts its memory until {@link #end} */
     public Watch(Plans plans, Budget budget) {
         this.plans = plans;
-        this.budget = budget;
+        this.memory = new WatchMemory(budget);
+        this.guarded = new GuardedReads(memory);
     }
 
     /**
@@ -52,48 +49,75 @@ public final class Watch {
                 .map(name -> new Key(plans.bucket(database), name.array()))
                 .toList();
         List<Key> added = keys.stream().filter(key -> !watched.containsKey(key)).toList();
-        long addedNameBytes = added.stream().mapToLong(key -> key.name().length).sum();
+        long addedNameBytes = WatchMemory.nameBytesOf(added);
         Refusal excess = Limits.excessOfKeys(watched.size() + added.size(), nameBytes + addedNameBytes);
         if (excess != null) {
             throw excess;
         }
-        take(addedNameBytes + (long) KEY_BYTES * added.size());
+        memory.take(added);
         nameBytes += addedNameBytes;
         added.forEach(
                 key -> watched.put(key, new WatchedKey(key, plans.sightings().watch(key))));
         return new Reads(keys.stream().map(watched::get).toList());
     }
 
+    /**
+     * The job of a command that comes before the transaction. The connection's own change of a key that it has read is no reason to stop the transaction.
+     *
+     * @throws Refusal if the plan is too large
+     */
+    public Job jobMeanwhile(int database, Plan plan) {
+        if (watched.values().stream().allMatch(each -> each.version > 0)) {
+            return plans.jobOf(database, plan, null);
+        }
+        List<Key> others = plan.parts().stream()
+                .flatMap(part -> part.keys().stream())
+                .map(name -> new Key(plans.bucket(database), name.array()))
+                .filter(key -> plan.onlyReads()
+                        ? !watched.containsKey(key)
+                        : guarded.keys().contains(key))
+                .distinct()
+                .limit(Limits.MAX_TRANSACTION_KEYS + 1L)
+                .toList();
+        if (plan.onlyReads()) {
+            return plans.jobOf(database, plan, null, guarded.add(others));
+        }
+        guarded.remove(others);
+        return plans.jobOf(database, plan, null);
+    }
+
+    /** The connection deletes all keys, and so also those that it has read. */
+    public void forgetReads() {
+        guarded.clear();
+    }
+
     /** Gives its memory back. */
     public void end() {
         watched.keySet().forEach(plans.sightings()::unwatch);
-        budget.release(heldBytes());
+        guarded.clear();
+        memory.release(watched.keySet());
         watched.clear();
         nameBytes = 0;
     }
 
-    Set<Key> keys() {
-        return watched.keySet();
+    /**
+     * The keys that its transaction has to check. No command may be added afterwards.
+     *
+     * @throws Refusal if too many were read
+     */
+    Set<Key> settle() {
+        if (watched.values().stream().noneMatch(each -> each.version == 0)) {
+            guarded.clear();
+        }
+        guarded.settle();
+        Set<Key> keys = new LinkedHashSet<>(watched.keySet());
+        keys.addAll(guarded.keys());
+        return keys;
     }
 
     /** Whether no key has changed or expired since its {@code WATCH}. */
     boolean holds(Drafts<KeyState> drafts) {
-        return watched.values().stream().allMatch(each -> each.isUnchanged(drafts));
-    }
-
-    private long heldBytes() {
-        return nameBytes + (long) KEY_BYTES * watched.size();
-    }
-
-    private void take(long bytes) {
-        if (heldBytes() + bytes > SMALL_BYTES && !budget.hasRoom(bytes)) {
-            throw new Refusal(
-                    Refusal.Kind.BUSY,
-                    "memory for watched keys",
-                    "commands and watched keys hold " + budget.usedBytes() + " of the gateway's " + budget.limitBytes()
-                            + " bytes for commands; nothing was written");
-        }
-        budget.take(bytes);
+        return watched.values().stream().allMatch(each -> each.isUnchanged(drafts)) && guarded.areUnchanged(drafts);
     }
 
     /** It is the unit that reads its version. That passes the queue, since a key has no version while earlier units of a step have changed it. */

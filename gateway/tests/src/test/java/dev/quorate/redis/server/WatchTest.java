@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchTest {
     private static final String ABORTED = "nil array";
@@ -70,6 +71,52 @@ class WatchTest {
         gateway.store.put(MemoryStore.key("job"), null);
 
         assertThat(exec(client)).isEqualTo(ABORTED);
+    }
+
+    /** The client would otherwise overwrite what the holder of the lock has written. */
+    @ParameterizedTest
+    @ValueSource(strings = {"WATCH lock;GET lock;GET n", "WATCH lock;MGET lock n", "WATCH lock;SET n 1;GET n"})
+    void aLockThatCameAndWentThroughAnotherGatewayStillGuardsWhatTheClientHasRead(String reads) {
+        gateway.store.put("n", "1");
+        VirtualClient client = gateway.client();
+        client.lastReply(reads);
+        gateway.store.put("lock", "rival");
+        gateway.store.put("n", "11");
+        gateway.store.put(MemoryStore.key("lock"), null);
+
+        assertThat(client.lastReply("MULTI;SET n 2;EXEC")).isEqualTo(ABORTED);
+        assertThat(gateway.store.get("n")).isEqualTo("11");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "WATCH present;GET changing",
+                "GET changing;WATCH absent",
+                "WATCH absent;GET present;GET other",
+                "WATCH absent;GET present;INCR present",
+                "WATCH absent;GET present;INCR present;GET present",
+                "WATCH absent;GET present;FLUSHDB"
+            })
+    void otherReadsAndTheClientsOwnWritesStopNoTransaction(String before) {
+        gateway.store.put("present", "1");
+        VirtualClient client = gateway.client();
+        client.lastReply(before);
+        gateway.store.put("changing", "1");
+
+        assertThat(exec(client)).isEqualTo("[:1]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"present, [:1]", "absent, -CROSSSLOT"})
+    void readsBeyondOneTransactionMatterOnlyUnderAnAbsentKey(String watched, String reply) {
+        gateway.store.put("present", "1");
+        VirtualClient client = gateway.client();
+        String keys = IntStream.range(0, 1025).mapToObj(n -> " k" + n).collect(Collectors.joining());
+        assertThat(client.lastReply("WATCH " + watched + ";EXISTS" + keys)).isEqualTo(":0");
+
+        assertThat(exec(client)).startsWith(reply);
+        assertThat(gateway.requestBytes()).isZero();
     }
 
     @Test
