@@ -36,6 +36,9 @@ public final class ValueReader {
     /** About what the objects of one part need. */
     private static final int PART_BYTES = 64;
 
+    /** In UTF-8. */
+    private static final int MAX_BYTES_OF_CHAR = 3;
+
     private final String tooLarge;
     private final int maxBytes;
     private int bytesLeft;
@@ -104,6 +107,11 @@ public final class ValueReader {
     public static String checkName(String name) {
         if (name.isEmpty()) {
             throw validation("Empty attribute name");
+        }
+        // A placeholder's name is a string in its request, but a name in the stored JSON, which must stay readable.
+        if (name.length() > Json.MAX_NAME_BYTES / MAX_BYTES_OF_CHAR && Utf8.length(name) > Json.MAX_NAME_BYTES) {
+            throw validation("Attribute name is too large: it has %d bytes, and may have %d"
+                    .formatted(Utf8.length(name), Json.MAX_NAME_BYTES));
         }
         return name;
     }

@@ -34,7 +34,7 @@ public final class Json {
     private static final int MAX_DEPTH = 256;
 
     /** DynamoDB's limit for the name of an attribute. */
-    private static final int MAX_NAME_BYTES = 65_535;
+    public static final int MAX_NAME_BYTES = 65_535;
 
     private static final int MAX_REMEMBERED_NAME_BYTES = 256;
 

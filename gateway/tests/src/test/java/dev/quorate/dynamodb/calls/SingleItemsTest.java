@@ -168,6 +168,29 @@ class SingleItemsTest {
         assertThat(answer.message()).contains("at most 262144 values");
     }
 
+    /** Each case is the JSON of one character, and its bytes in UTF-8. */
+    @ParameterizedTest
+    @CsvSource({"x, 1", "é, 2", "\\n, 1", "\\ud83d\\ude00, 4"})
+    void anUpdateStoresNoNameThatCannotBeReadAgain(String character, int bytes) {
+        String longest = "x".repeat(65_535 % bytes) + character.repeat(65_535 / bytes);
+        String update = "{" + OF_A
+                + ",'UpdateExpression':'SET #n = :v','ExpressionAttributeValues':{':v':{'N':'1'}},'ExpressionAttributeNames':{'#n':'%s'}}";
+
+        calls.ok("UpdateItem", update.formatted(longest));
+        Answer refused = calls.call("UpdateItem", update.formatted(longest + "x"));
+
+        calls.ok("UpdateItem", ADD_ONE);
+        assertThat(refused.error()).isEqualTo("ValidationException");
+        assertThat(refused.message()).contains("65536", "65535");
+    }
+
+    @Test
+    void aNameMayBeWrittenWithEscapedSurrogates() {
+        calls.put("a", ",'\\ud83d\\ude00':{'N':'1'}");
+
+        assertThat(calls.stored("a").has("😀")).isTrue();
+    }
+
     @Test
     void aParameterThatNoCallReadsIsRefusedByName() {
         Answer answer = calls.call(
