@@ -11,6 +11,7 @@ import dev.quorate.dynamodb.requests.ErrorType;
 import dev.quorate.dynamodb.requests.Parameter;
 import dev.quorate.dynamodb.requests.Parameters;
 import dev.quorate.gateway.steps.Drafts;
+import dev.quorate.gateway.steps.Unit;
 import dev.quorate.gateway.store.Key;
 import dev.quorate.gateway.store.Value;
 import java.math.BigInteger;
@@ -60,6 +61,31 @@ record RequestToken(Key key, StoredItem receipt) {
                     "A transaction with other actions has used this ClientRequestToken in the last 10 minutes; nothing was written. Use a new token");
         }
         return stored != null;
+    }
+
+    /** Only reads the token, and answers as {@link #hasCommitted} does. */
+    Unit<ItemState, Boolean> lookup() {
+        return new Unit<>() {
+            @Override
+            public Set<Key> keys() {
+                return Set.of(key);
+            }
+
+            @Override
+            public Boolean apply(Drafts<ItemState> drafts) {
+                return hasCommitted(drafts);
+            }
+
+            @Override
+            public long weightBytes(Boolean answer) {
+                return 0;
+            }
+
+            @Override
+            public boolean passesQueues() {
+                return true;
+            }
+        };
     }
 
     void commit(Drafts<ItemState> drafts) {

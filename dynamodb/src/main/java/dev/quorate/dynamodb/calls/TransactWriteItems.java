@@ -61,12 +61,22 @@ final class TransactWriteItems implements ItemCall {
                     requests,
                     request -> new TableWrite(request, requireNonNull(tables.get(request.table())), reports, exchange),
                     TransactionUnit::reasonOf);
-            return exchange.submit(new TransactionUnit(writes, token, reports)).exceptionally(failure -> {
-                if (Refusals.unwrapped(failure) instanceof Refusal refusal && refusal.kind() == Refusal.Kind.CONFLICT) {
+            TransactionUnit unit = new TransactionUnit(writes, token, reports);
+            return exchange.submit(unit).exceptionallyCompose(failure -> {
+                if (!(Refusals.unwrapped(failure) instanceof Refusal refusal
+                        && refusal.kind() == Refusal.Kind.CONFLICT)) {
+                    return CompletableFuture.failedFuture(failure);
+                }
+                // The last conflict may have been the commit of another attempt with this token.
+                CompletableFuture<Boolean> committed =
+                        token == null ? CompletableFuture.completedFuture(false) : exchange.submit(token.lookup());
+                return committed.thenCompose(isRepetition -> {
+                    if (isRepetition) {
+                        return exchange.submit(unit);
+                    }
                     exchange.record(refusal);
                     throw conflictOf(writes);
-                }
-                throw (RuntimeException) failure;
+                });
             });
         });
     }

@@ -95,6 +95,33 @@ class TransactionsTest {
         forEachSeed(100, TransactionsTest::repeatsThroughAnotherGateway);
     }
 
+    /** A program that is told of a cancellation sends the transaction again with a new token. */
+    @Test
+    void aRepetitionThatLosesToItsOwnFirstAttemptAtTheDeadlineIsNotCancelled() {
+        List<Supplier<?>> underWay = new ArrayList<>();
+        calls.store.network = new MemoryStore.Network() {
+            @Override
+            public <T> CompletableFuture<T> carry(boolean isWrite, List<Key> keys, Supplier<T> effect) {
+                if (!isWrite) {
+                    return completedFuture(effect.get());
+                }
+                if (underWay.isEmpty()) {
+                    underWay.add(effect);
+                    return CompletableFuture.failedFuture(MemoryStore.unknownOutcome());
+                }
+                var unused = underWay.get(0).get();
+                return CompletableFuture.supplyAsync(
+                        effect, task -> calls.loop.after(VirtualCalls.DEADLINE.toNanos() - 1, task));
+            }
+        };
+        String request = transaction("t", add("a", 1));
+
+        assertThat(calls.call("TransactWriteItems", request).status()).isEqualTo(500);
+        calls.ok("TransactWriteItems", request);
+
+        assertThat(calls.stored("a").at("/n/N").asInt()).isEqualTo(1);
+    }
+
     @Test
     void noneOfSixteenClientsFailsThatAllAddToOneItem() {
         forEachSeed(20, seed -> {
