@@ -55,9 +55,11 @@ final class BatchGetItem implements ItemCall {
     private long answerBytes;
     private boolean isFull;
 
-    BatchGetItem(Parameters request) {
+    BatchGetItem(Parameters request, Exchange exchange) {
         Parameter requestItems = request.required("RequestItems");
-        requestItems.map().forEach((name, entry) -> entries.add(entry.structure(members -> readEntry(name, members))));
+        requestItems
+                .map()
+                .forEach((name, entry) -> entries.add(entry.structure(members -> readEntry(name, members, exchange))));
         if (entries.isEmpty()) {
             throw requestItems.violation("Member must have length greater than or equal to 1");
         }
@@ -69,14 +71,14 @@ final class BatchGetItem implements ItemCall {
         detail = ConsumedCapacity.Detail.read(request);
     }
 
-    private Entry readEntry(String name, Parameters members) {
+    private Entry readEntry(String name, Parameters members, Exchange exchange) {
         String table = Names.tableOfBatch(name);
         List<Parameter> listed = members.required("Keys").list(1, MAX_KEYS);
         int first = gets.size();
         if (first + listed.size() > MAX_KEYS) {
             throw validation("Too many items requested for the BatchGetItem call");
         }
-        Expressions expressions = Expressions.read(members, Expressions.Call.GET);
+        Expressions expressions = exchange.readExpressions(members, Expressions.Call.GET);
         if (expressions.projection() != null) {
             projectionParameters.add(expressions.projectionParameter());
         }

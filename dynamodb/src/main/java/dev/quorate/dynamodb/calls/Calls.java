@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
 /** Answers the requests of DynamoDB's API, apart from their transport and signatures. Confined to the loop. */
 public final class Calls {
     private static final Map<String, BiFunction<Parameters, Exchange, ItemCall>> ON_ITEMS = Map.of(
-            "GetItem", (request, exchange) -> new GetItem(request),
+            "GetItem", GetItem::new,
             "PutItem",
                     (request, exchange) ->
                             new WriteItem(request, Write.put(request, Expressions.Call.PUT_OR_DELETE, exchange)),
@@ -27,11 +27,11 @@ public final class Calls {
             "DeleteItem",
                     (request, exchange) -> new WriteItem(
                             request, Write.keyed(Write.Kind.DELETE, request, Expressions.Call.PUT_OR_DELETE, exchange)),
-            "BatchGetItem", (request, exchange) -> new BatchGetItem(request),
+            "BatchGetItem", BatchGetItem::new,
             "BatchWriteItem", BatchWriteItem::new,
             "Query", Query::new,
             "Scan", Scan::new,
-            "TransactGetItems", (request, exchange) -> new TransactGetItems(request),
+            "TransactGetItems", TransactGetItems::new,
             "TransactWriteItems", TransactWriteItems::new);
 
     private final Resources<ItemState> resources;

@@ -1,8 +1,10 @@
 package dev.quorate.dynamodb.calls;
 
+import dev.quorate.dynamodb.expressions.Expressions;
 import dev.quorate.dynamodb.items.Item;
 import dev.quorate.dynamodb.requests.DynamoException;
 import dev.quorate.dynamodb.requests.ErrorType;
+import dev.quorate.dynamodb.requests.Parameters;
 import dev.quorate.dynamodb.tables.Catalog;
 import dev.quorate.dynamodb.tables.ItemSource;
 import dev.quorate.dynamodb.tables.TableDefinition;
@@ -104,6 +106,13 @@ final class Exchange {
         }
         resources.requests().take(beyond);
         requestBytes += bytes;
+    }
+
+    /** Reads the expressions of a request, and counts them as {@link #holdRequest} does. */
+    Expressions readExpressions(Parameters request, Expressions.Call call) {
+        Expressions expressions = Expressions.read(request, call);
+        holdRequest(expressions.memoryBytes());
+        return expressions;
     }
 
     void release() {

@@ -12,11 +12,11 @@ final class GetItem implements ItemCall {
     private final Get get;
     private final ConsumedCapacity.Detail detail;
 
-    GetItem(Parameters request) {
+    GetItem(Parameters request, Exchange exchange) {
         get = new Get(
                 Names.table(request),
                 Keys.read(request.required("Key")),
-                Expressions.read(request, Expressions.Call.GET).projection(),
+                exchange.readExpressions(request, Expressions.Call.GET).projection(),
                 request.flag("ConsistentRead", false));
         detail = ConsumedCapacity.Detail.read(request);
     }

@@ -40,8 +40,7 @@ record PageRequest(
     static PageRequest read(Parameters request, Expressions.Call call, Exchange exchange) {
         String table = Names.table(request);
         String index = request.optional("IndexName").map(Names::name).orElse(null);
-        Expressions expressions = Expressions.read(request, call);
-        exchange.holdRequest(expressions.memoryBytes());
+        Expressions expressions = exchange.readExpressions(request, call);
         return new PageRequest(
                 table,
                 index,

@@ -18,19 +18,19 @@ final class TransactGetItems implements ItemCall {
     private final List<Get> gets;
     private final ConsumedCapacity.Detail detail;
 
-    TransactGetItems(Parameters request) {
+    TransactGetItems(Parameters request, Exchange exchange) {
         gets = request.required("TransactItems").list(1, Cancellation.MAX_ACTIONS).stream()
                 .map(action ->
-                        action.structure(members -> members.required("Get").structure(TransactGetItems::readGet)))
+                        action.structure(members -> members.required("Get").structure(get -> readGet(get, exchange))))
                 .toList();
         detail = ConsumedCapacity.Detail.read(request);
     }
 
-    private static Get readGet(Parameters get) {
+    private static Get readGet(Parameters get, Exchange exchange) {
         return new Get(
                 Names.table(get),
                 Keys.read(get.required("Key")),
-                Expressions.read(get, Expressions.Call.TRANSACT_GET).projection(),
+                exchange.readExpressions(get, Expressions.Call.TRANSACT_GET).projection(),
                 true);
     }
 

@@ -40,8 +40,7 @@ record Write(Kind kind, String table, StoredItem subject, Expressions expression
     private static Write read(Kind kind, Item subject, Parameters request, Expressions.Call call, Exchange exchange) {
         String table = Names.table(request);
         StoredItem stored = held(subject, exchange);
-        Expressions expressions = Expressions.read(request, call);
-        exchange.holdRequest(expressions.memoryBytes());
+        Expressions expressions = exchange.readExpressions(request, call);
         return new Write(
                 kind,
                 table,

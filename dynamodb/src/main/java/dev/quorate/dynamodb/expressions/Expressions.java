@@ -17,6 +17,9 @@ public final class Expressions {
     /** Of all placeholders, or of the values of all legacy parameters. */
     private static final int MAX_VALUE_BYTES = 2 << 20;
 
+    /** About what one step of a path needs, with its node in a {@link PathTree}. In an expression it may take only two bytes. */
+    private static final long PATH_STEP_BYTES = 320;
+
     private static final String TOO_LARGE =
             "The names and values of the expressions exceed " + MAX_VALUE_BYTES + " bytes together";
 
@@ -130,6 +133,7 @@ public final class Expressions {
         Update update = null;
         KeyCondition keyCondition = null;
         Projection projection = null;
+        int pathSteps = 0;
         for (String name : present) {
             String text = request.required(name).string();
             try {
@@ -140,12 +144,14 @@ public final class Expressions {
                     case PROJECTION -> projection = parser.projection();
                     default -> condition = parser.condition();
                 }
+                pathSteps += parser.pathSteps();
             } catch (DynamoException invalid) {
                 throw validation("Invalid " + name + ": " + invalid.getMessage());
             }
         }
         placeholders.checkAllUsed();
-        return new Expressions(condition, update, keyCondition, projection, false, reader.memoryBytes());
+        return new Expressions(
+                condition, update, keyCondition, projection, false, reader.memoryBytes() + PATH_STEP_BYTES * pathSteps);
     }
 
     private static Expressions convert(Parameters request, Call call) {
@@ -163,10 +169,10 @@ public final class Expressions {
                 call == Call.QUERY ? legacy.keyCondition() : null,
                 call.legacy.contains(LegacyParameters.PROJECTION) ? legacy.projection() : null,
                 true,
-                reader.memoryBytes());
+                reader.memoryBytes() + PATH_STEP_BYTES * legacy.paths());
     }
 
-    /** An estimate for its names and values, which may need several times the memory of their JSON. */
+    /** An estimate for its names, values and paths, which may need many times the memory of their JSON. */
     public long memoryBytes() {
         return memoryBytes;
     }

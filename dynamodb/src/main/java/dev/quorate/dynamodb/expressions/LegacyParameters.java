@@ -46,6 +46,7 @@ final class LegacyParameters {
     private final Parameters request;
     private final ValueReader reader;
     private int terms;
+    private int paths;
 
     LegacyParameters(Parameters request, ValueReader reader) {
         this.request = request;
@@ -94,7 +95,13 @@ final class LegacyParameters {
                 throw invalidParameter("Duplicate value in attribute name: " + name);
             }
         }
+        paths += names.size();
         return Projection.of(names.stream().map(DocumentPath::of).toList());
+    }
+
+    /** Of all parameters that it has read. Each has one step. */
+    int paths() {
+        return paths;
     }
 
     private <T> List<T> entries(String parameter, BiFunction<String, Parameters, T> convert) {
@@ -105,6 +112,7 @@ final class LegacyParameters {
                     .forEach((attribute, entry) ->
                             converted.add(entry.structure(members -> convert.apply(attribute, members))));
         }
+        paths += converted.size();
         return converted;
     }
 

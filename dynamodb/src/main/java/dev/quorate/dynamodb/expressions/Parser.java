@@ -44,6 +44,7 @@ final class Parser {
     private boolean inUpdate;
     private int operators;
     private int depth;
+    private int pathSteps;
 
     Parser(String text, Placeholders placeholders) {
         if (text.isEmpty()) {
@@ -86,6 +87,11 @@ final class Parser {
             } while (tokens.accept(Tokens.Kind.COMMA));
         } while (tokens.peek(0) != Tokens.Kind.END);
         return new Update(actions, Operand.WRONG_TYPE);
+    }
+
+    /** Of all paths that it has parsed. */
+    int pathSteps() {
+        return pathSteps;
     }
 
     private Condition disjunction() {
@@ -286,6 +292,7 @@ final class Parser {
         if (steps.size() > AttributeValue.MAX_LEVELS) {
             throw validation("The document path has too many nesting levels; nesting levels: " + steps.size());
         }
+        pathSteps += steps.size();
         return new DocumentPath(steps);
     }
 

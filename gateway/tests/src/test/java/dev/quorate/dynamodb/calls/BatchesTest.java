@@ -14,6 +14,8 @@ import dev.quorate.gateway.RefusingNetwork;
 import dev.quorate.gateway.server.Budget;
 import dev.quorate.sdk.QuorateException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -140,6 +142,33 @@ class BatchesTest {
         calls.roomBytes = 500;
 
         assertThat(calls.call("BatchGetItem", gets(25, "")).error()).isEqualTo("ThrottlingException");
+    }
+
+    /** Each step of a path takes two bytes of a request, and hundreds of memory. */
+    @Test
+    void parsedPathsCountAgainstTheGatewaysMemory() {
+        String paths =
+                IntStream.range(0, 60).mapToObj(i -> "a" + i + ".b".repeat(31)).collect(joining(","));
+        String names = IntStream.range(0, 2000).mapToObj(i -> "'a" + i + "'").collect(joining(","));
+        String item = "'TableName':'things','Key':{" + keyOf("a") + "},";
+        String projection = "'ProjectionExpression':'" + paths + "'";
+        List<Map.Entry<String, String>> costly = List.of(
+                Map.entry("GetItem", "{" + item + projection + "}"),
+                Map.entry("BatchGetItem", gets(1, "," + projection)),
+                Map.entry("BatchGetItem", gets(1, ",'AttributesToGet':[" + names + "]")),
+                Map.entry("TransactGetItems", "{'TransactItems':[{'Get':{" + item + projection + "}}]}"),
+                Map.entry(
+                        "TransactWriteItems",
+                        "{'TransactItems':[{'Update':{" + item + "'UpdateExpression':'REMOVE " + paths + "'}}]}"));
+        Budget requests = calls.resources.requests();
+        long takenBytes = requests.limitBytes() - 100_000;
+        requests.take(takenBytes);
+
+        assertThat(costly)
+                .extracting(call -> calls.call(call.getKey(), call.getValue()).error())
+                .containsOnly("ThrottlingException");
+        calls.ok("BatchGetItem", gets(100, ",'ProjectionExpression':'a.b, c'"));
+        assertThat(requests.usedBytes()).isEqualTo(takenBytes);
     }
 
     @Test
