@@ -8,6 +8,7 @@ import dev.quorate.gateway.refusals.Refusal;
 import dev.quorate.gateway.steps.Deadline;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.Index;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ final class BucketReconciler implements Workers.Work {
     private final String name;
     private final String bucket;
 
-    /** The id of the table for which {@link #settled} runs. */
+    /** The table or the index for which {@link #settled} runs. */
     private String settlingId = "";
 
     private @Nullable Deadline settled;
@@ -75,7 +76,7 @@ final class BucketReconciler implements Workers.Work {
     }
 
     private CompletableFuture<Next> createTable(Stored stored, TableDefinition table) {
-        long waitNanos = table.followsOther() ? nanosUntilSettled(table) : 0;
+        long waitNanos = table.followsOther() ? nanosUntilSettled(table.id(), namespace.settlingTime()) : 0;
         if (waitNanos > 0) {
             return completedFuture(Next.after(waitNanos));
         }
@@ -90,11 +91,11 @@ final class BucketReconciler implements Workers.Work {
                 created, Refusal.Kind.LIMIT, refused -> replaceLeftover(stored, table, wanted, refused.getMessage()));
     }
 
-    /** By this gateway's own clock, from when it first saw the table. */
-    private long nanosUntilSettled(TableDefinition table) {
-        if (settled == null || !settlingId.equals(table.id())) {
-            settlingId = table.id();
-            settled = namespace.deadlineIn(namespace.settlingTime());
+    /** By this gateway's own clock, from when it first asked about that table or index. */
+    private long nanosUntilSettled(String id, Duration time) {
+        if (settled == null || !settlingId.equals(id)) {
+            settlingId = id;
+            settled = namespace.deadlineIn(time);
         }
         return settled.leftNanos();
     }
@@ -148,6 +149,11 @@ final class BucketReconciler implements Workers.Work {
                 .orElseThrow();
         Index wanted = NativeIndexes.of(index);
         boolean deletes = index.status() == IndexDefinition.Status.DELETING;
+        // The name is not free while a gateway may use this definition, by which it would read a new index (DB5).
+        long waitNanos = deletes ? nanosUntilSettled(table.id() + "/" + index.name(), Catalog.MAX_AGE) : 0;
+        if (waitNanos > 0) {
+            return completedFuture(Next.after(waitNanos));
+        }
         Optional<Index> unwanted = view.indexes(bucket, wanted.getName())
                 .filter(listed -> deletes || !NativeBuckets.definitionOf(listed).equals(wanted))
                 .findFirst();

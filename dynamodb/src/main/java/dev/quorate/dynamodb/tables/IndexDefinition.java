@@ -61,6 +61,12 @@ public record IndexDefinition(
         return new IndexDefinition(name, global, keys, projection, included, changed, status);
     }
 
+    /** Whether calls on items treat both alike. */
+    boolean hasSameForm(IndexDefinition other) {
+        return equals(new IndexDefinition(
+                other.name, other.global, other.keys, other.projection, other.included, throughput, status));
+    }
+
     boolean projects(KeySchema tableKeys, String attribute) {
         return projection == ProjectionType.ALL
                 || keys.has(attribute)

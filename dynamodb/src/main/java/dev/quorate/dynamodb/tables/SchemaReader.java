@@ -146,6 +146,15 @@ final class SchemaReader {
         return names;
     }
 
+    static void checkCount(long indexes, boolean global) {
+        if (global && indexes > MAX_GLOBAL_INDEXES) {
+            throw invalidParameter("GlobalSecondaryIndex count exceeds the per-table limit of " + MAX_GLOBAL_INDEXES);
+        }
+        if (!global && indexes > MAX_LOCAL_INDEXES) {
+            throw invalidParameter("Number of LocalSecondaryIndexes exceeds per-table limit of " + MAX_LOCAL_INDEXES);
+        }
+    }
+
     /** Checks the limits on all indexes of a table together. */
     static void checkTogether(List<IndexDefinition> indexes) {
         Set<String> names = new HashSet<>();
@@ -155,12 +164,8 @@ final class SchemaReader {
             }
         }
         long global = indexes.stream().filter(IndexDefinition::global).count();
-        if (global > MAX_GLOBAL_INDEXES) {
-            throw invalidParameter("GlobalSecondaryIndex count exceeds the per-table limit of " + MAX_GLOBAL_INDEXES);
-        }
-        if (indexes.size() - global > MAX_LOCAL_INDEXES) {
-            throw invalidParameter("Number of LocalSecondaryIndexes exceeds per-table limit of " + MAX_LOCAL_INDEXES);
-        }
+        checkCount(global, true);
+        checkCount(indexes.size() - global, false);
         int included =
                 indexes.stream().mapToInt(index -> index.included().size()).sum();
         if (included > MAX_INCLUDED_IN_TABLE) {

@@ -53,6 +53,7 @@ public record TableCreation(
         if (elements.isEmpty()) {
             throw invalidParameter("List of " + parameter + " is empty");
         }
+        SchemaReader.checkCount(elements.size(), global);
         return elements.stream()
                 .map(element -> element.structure(members -> schema.index(members, global)))
                 .map(given -> given.index().withThroughput(given.throughput(), settings.billingMode()))
@@ -101,7 +102,10 @@ public record TableCreation(
             throw new DynamoException(ErrorType.RESOURCE_IN_USE, "Table already exists: " + tableName);
         }
         boolean followsOther = stored != null
-                && (!stored.keys().equals(keys) || !stored.timeToLive().equals(TimeToLive.OFF));
+                && (!stored.keys().equals(keys)
+                        || !stored.timeToLive().equals(TimeToLive.OFF)
+                        || !stored.indexes().stream()
+                                .allMatch(former -> indexes.stream().anyMatch(former::hasSameForm)));
         return new TableDefinition(
                 tableName,
                 id,

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id a UUID, which tells this table from an earlier one of its name
  * @param bucketId 0 until the bucket exists
- * @param followsOther whether a gateway that still uses the definition of the deleted table of this name would write wrong keys or expiries. The table then stays
- *     {@code CREATING} until none can
+ * @param followsOther whether a gateway that still uses the definition of the deleted table of this name would write wrong keys or expiries, or read an index
+ *     wrongly. The table then stays {@code CREATING} until none can
  * @param attributes those of all key schemas, in the order of their declaration
  */
 public record TableDefinition(

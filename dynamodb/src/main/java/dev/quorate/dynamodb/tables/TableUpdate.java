@@ -43,6 +43,9 @@ public final class TableUpdate implements TableChange {
                 throw invalidParameter(
                         "One of GlobalSecondaryIndexUpdate.Update, GlobalSecondaryIndexUpdate.Create, GlobalSecondaryIndexUpdate.Delete must not be null");
             }
+            if (update.created.size() + update.deleted.size() > 1) {
+                throw onlyOneIndex();
+            }
         }
         if (update.settings.isEmpty()
                 && update.throughputs.isEmpty()
@@ -50,9 +53,6 @@ public final class TableUpdate implements TableChange {
                 && !request.has("SSESpecification")) {
             throw validation(
                     "At least one of ProvisionedThroughput, BillingMode, UpdateStreamEnabled, GlobalSecondaryIndexUpdates or SSESpecification or ReplicaUpdates is required");
-        }
-        if (update.created.size() + update.deleted.size() > 1) {
-            throw onlyOneIndex();
         }
         return update;
     }

@@ -1,6 +1,7 @@
 package dev.quorate.dynamodb.tables;
 
 import static dev.quorate.dynamodb.tables.VirtualCluster.DEADLINE;
+import static dev.quorate.dynamodb.tables.VirtualCluster.DROP_INDEX;
 import static dev.quorate.dynamodb.tables.VirtualCluster.NAMED;
 import static dev.quorate.dynamodb.tables.VirtualCluster.PLAIN;
 import static dev.quorate.dynamodb.tables.VirtualCluster.SORTED;
@@ -34,10 +35,20 @@ class CatalogRulesTest {
     @WithMistakes
     @ValueSource(
             strings = {
-                "KEEPS_A_DEFINITION_LONGER", "AGES_FROM_THE_ANSWER", "CREATES_WITHOUT_WAITING",
-                        "FORGETS_A_DELETED_TABLE", "WAITS_FOR_ONE_DEADLINE", "SCANS_WITHOUT_WAITING",
-                "REWRITES_BY_AN_OLD_DEFINITION", "DENIES_BY_AN_EARLIER_READ", "KEEPS_A_CONTRADICTED_READ",
-                        "DROPS_WITHOUT_PROOF", "DOES_NOT_AWAIT_THE_NODES", "TAKES_OVER_KEYS"
+                "KEEPS_A_DEFINITION_LONGER",
+                "AGES_FROM_THE_ANSWER",
+                "CREATES_WITHOUT_WAITING",
+                "FORGETS_A_DELETED_TABLE",
+                "WAITS_FOR_ONE_DEADLINE",
+                "SCANS_WITHOUT_WAITING",
+                "REWRITES_BY_AN_OLD_DEFINITION",
+                "DENIES_BY_AN_EARLIER_READ",
+                "KEEPS_A_CONTRADICTED_READ",
+                "DROPS_WITHOUT_PROOF",
+                "DOES_NOT_AWAIT_THE_NODES",
+                "TAKES_OVER_KEYS",
+                "FREES_AN_INDEX_AT_ONCE",
+                "IGNORES_THE_FORMER_INDEXES"
             })
     void aPlantedMistakeIsCaught(String mistake) {
         Runnable test = switch (mistake) {
@@ -51,6 +62,8 @@ class CatalogRulesTest {
             case "KEEPS_A_CONTRADICTED_READ" -> this::aGatewayUsesItsOwnChangeAtOnce;
             case "DROPS_WITHOUT_PROOF" -> this::aStalledDeletionDoesNotDropTheNextTable;
             case "TAKES_OVER_KEYS" -> this::writesOfTheFormerTableDoNotEnterThroughALateBucket;
+            case "FREES_AN_INDEX_AT_ONCE", "IGNORES_THE_FORMER_INDEXES" ->
+                this::noGatewayReadsAnIndexByTheDefinitionOfAFormerOne;
             default -> this::aTableIsNotActiveBeforeAllNodesKnowIt;
         };
         assertThatThrownBy(() -> Planted.during(mistake, test))
@@ -120,6 +133,24 @@ class CatalogRulesTest {
                         .thenAccept(table -> cluster.after(LATEST_WRITE_MILLIS, () -> cluster.put(table, id)));
             });
         }
+    }
+
+    @Test
+    void noGatewayReadsAnIndexByTheDefinitionOfAFormerOne() {
+        one.call("CreateTable", PLAIN);
+        one.finish("UpdateTable", addIndex("x"));
+        other.definition();
+
+        one.finish("UpdateTable", DROP_INDEX);
+        one.finish("UpdateTable", addIndex("y"));
+        assertThat(cluster.await(other.catalog.source(TABLE, "by-x")).keys().has("y"))
+                .isTrue();
+
+        one.call("DeleteTable", NAMED);
+        one.call("CreateTable", PLAIN);
+        one.finish("UpdateTable", addIndex("z"));
+        assertThat(cluster.await(other.catalog.source(TABLE, "by-x")).keys().has("z"))
+                .isTrue();
     }
 
     @Test

@@ -68,6 +68,16 @@ class TableChangeTest {
     }
 
     @Test
+    void stopsReadingAtTheSecondIndexThatIsCreatedOrDeleted() {
+        assertRefused(
+                () -> update(
+                        ORDERS,
+                        "'GlobalSecondaryIndexUpdates':[{'Delete':{'IndexName':'one'}},{'Delete':{'IndexName':'two'}},{}]"),
+                ErrorType.LIMIT_EXCEEDED,
+                "Only 1 online index");
+    }
+
+    @Test
     void refusesAChangeOfTheWrongIndex() {
         assertRefused(() -> update(ORDERS, create("by-code", "mail")), "an index which already exists");
         assertRefused(

@@ -48,6 +48,20 @@ class TableCreationTest {
         assertRefused(() -> Tables.creation(Tables.ORDERS.replaceFirst(pattern, replacement)), message);
     }
 
+    /** Parsed indexes need several times the memory of their JSON. */
+    @Test
+    void countsIndexesBeforeItReadsThem() {
+        String tooMany = "{},".repeat(20);
+
+        assertRefused(
+                () -> Tables.creation(Tables.ORDERS.replace("Indexes':[", "Indexes':[" + tooMany)),
+                "Number of LocalSecondaryIndexes exceeds per-table limit of 5");
+        assertRefused(
+                () -> Tables.creation(
+                        Tables.ORDERS.replace("'GlobalSecondaryIndexes':[", "'GlobalSecondaryIndexes':[" + tooMany)),
+                "GlobalSecondaryIndex count exceeds the per-table limit of 20");
+    }
+
     @Test
     void takesFeaturesThatAreTurnedOffAndAnArn() {
         String request = Tables.ORDERS.replace(
