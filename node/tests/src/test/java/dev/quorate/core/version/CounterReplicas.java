@@ -79,7 +79,7 @@ final class CounterReplicas {
         Known next = modelOf(at);
         next.ends.replaceAll((bit, end) -> 0);
         Dot dot = mint(at);
-        long above = next.puts.keySet().stream().mapToLong(Put::time).max().orElse(0) + 1;
+        long above = next.puts.keySet().stream().mapToLong(Put::time).max().orElse(0) + 2;
         next.puts.put(new Put(Math.max(clock, above), dot, number), number == 0 ? 0 : expiry);
         long time = new LatestRules().timeOfWrite(record(at), CausalContext.EMPTY, clock);
         CounterBase base = number == 0 ? CounterBase.empty(time, dot) : new CounterBase(time, dot, number, expiry);
