@@ -92,8 +92,9 @@ final class SessionsExampleIT {
 
     @Test
     void theDjangoExampleAndTheTestsOfOutsideLibrariesPassRuff() throws Exception {
-        String checks = "for folder in examples/django integration-tests/redis-clients/python integration-tests/dynamodb-clients/python; do"
-                + " cd \"$REPOSITORY/$folder\"; ruff check --no-cache; ruff format --no-cache --check; done";
+        String checks =
+                "for folder in examples/django integration-tests/redis-clients/python integration-tests/dynamodb-clients/python; do"
+                        + " cd \"$REPOSITORY/$folder\"; ruff check --no-cache; ruff format --no-cache --check; done";
         assertThat(said(checks)).contains("All checks passed");
     }
 

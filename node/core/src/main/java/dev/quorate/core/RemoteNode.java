@@ -28,7 +28,8 @@ final class RemoteNode implements NodeServices, BootSource, PeerCalls.Verdicts {
             SortedMap<NodeId, Long> rings,
             SortedMap<NodeId, String> unusable,
             long oldestRingInUse,
-            boolean forgetful, boolean unrecordedLoss) {
+            boolean forgetful,
+            boolean unrecordedLoss) {
         static final MemberFacts UNKNOWN =
                 new MemberFacts(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, true, true);
     }

@@ -349,8 +349,8 @@ public final class WholeNode implements NodeServices {
                 unusable.put(member.id(), membership.unusableBecause(member.id()));
             }
         }
-        RemoteNode.MemberFacts facts =
-                new RemoteNode.MemberFacts(rings, unusable, oldestRingInUse(), mayHaveForgottenReports(), hasUnrecordedLoss());
+        RemoteNode.MemberFacts facts = new RemoteNode.MemberFacts(
+                rings, unusable, oldestRingInUse(), mayHaveForgottenReports(), hasUnrecordedLoss());
         if (!facts.equals(published)) {
             published = facts;
             remotes.forEach((loop, remote) -> loops.send(loop, () -> remote.learn(facts)));

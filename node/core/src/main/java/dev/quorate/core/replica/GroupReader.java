@@ -1,11 +1,11 @@
 package dev.quorate.core.replica;
 
-import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.GroupedKey;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Lookup;
@@ -45,7 +45,9 @@ final class GroupReader {
 
     /** The keys that they listed may have survived on other nodes (indexes.md IX11). */
     private boolean hasLostEntries(Bucket bucket) {
-        return bucket.n() == 1 && local.keyspace().isIndexEntry(group) && local.whole().hasUnrecordedLoss();
+        return bucket.n() == 1
+                && local.keyspace().isIndexEntry(group)
+                && local.whole().hasUnrecordedLoss();
     }
 
     Key keyOf(Bytes sortKey) {

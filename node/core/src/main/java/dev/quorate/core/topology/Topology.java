@@ -80,12 +80,15 @@ public final class Topology {
      */
     public CompletionStage<Void> load() {
         boolean mayHaveVoted = mayHaveVotedWithAnotherDisk(keeper.state());
-        return keeper.load().thenCompose(done -> acceptor.load(mayHaveVoted)).thenCompose(done -> diskLoss.load()).thenRun(() -> {
-            loaded = true;
-            if (acceptor.isForgetful()) {
-                recallVotes();
-            }
-        });
+        return keeper.load()
+                .thenCompose(done -> acceptor.load(mayHaveVoted))
+                .thenCompose(done -> diskLoss.load())
+                .thenRun(() -> {
+                    loaded = true;
+                    if (acceptor.isForgetful()) {
+                        recallVotes();
+                    }
+                });
     }
 
     /** The disk is an older copy: this node abstains until it has recalled its votes from the other voters (rules.md A22), and records the loss for buckets with N=1. */

@@ -70,7 +70,8 @@ public final class ApiCalls {
     /** Clocks that disagree make a node doubt its time also at rest, and the SDKs then ask another one (clocks.md Z6). */
     static List<SimProcess> sureOfTheirTime(SimCluster cluster) {
         List<SimProcess> sure = cluster.serving().stream()
-                .filter(process -> !process.anyShard(shard -> shard.replica().node().time().isBehind()))
+                .filter(process ->
+                        !process.anyShard(shard -> shard.replica().node().time().isBehind()))
                 .toList();
         return sure.isEmpty() ? cluster.serving() : sure;
     }
