@@ -1,6 +1,5 @@
 package dev.quorate.dynamodb.tables;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -29,6 +28,9 @@ final class TableChanges {
     private static final int MIN_LEVEL = 12;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** @param before null if the name had no definition */
+    private record Replacement(@Nullable TableDefinition before, TableDefinition written) {}
 
     private final Namespace namespace;
     private final Definitions definitions;
@@ -153,13 +155,13 @@ final class TableChanges {
                 }));
     }
 
-    private CompletableFuture<TableDefinition> store(
+    private CompletableFuture<Replacement> store(
             String name, Function<Stored, TableDefinition> change, Deadline deadline) {
         return definitions.read(name).thenCompose(stored -> {
             TableDefinition next = change.apply(stored);
             return definitions.replace(stored, next).thenCompose(replaced -> {
                 if (replaced) {
-                    return completedFuture(next);
+                    return completedFuture(new Replacement(stored.table(), next));
                 }
                 if (deadline.leftNanos() <= 0) {
                     throw new Refusal(
@@ -173,7 +175,8 @@ final class TableChanges {
     }
 
     /** The change is stored, so only its refusal may fail the call from here on. */
-    private CompletableFuture<TableDefinition> finish(TableDefinition written) {
+    private CompletableFuture<TableDefinition> finish(Replacement change) {
+        TableDefinition written = change.written();
         if (!BucketReconciler.hasWork(written)) {
             return completedFuture(written);
         }
@@ -187,26 +190,56 @@ final class TableChanges {
             }
             return definitions
                     .read(written.name())
-                    .handle((stored, failure) ->
-                            outcome(written, failure == null ? stored.table() : null, reconciler.refusal()));
+                    .handle((stored, failure) -> failure == null ? stored.table() : null)
+                    .thenCompose(present -> outcome(change, present, reconciler.refusal()));
         });
     }
 
-    private static TableDefinition outcome(
-            TableDefinition written, @Nullable TableDefinition present, @Nullable String refusal) {
-        boolean same = present != null && present.id().equals(written.id());
-        TableDefinition table = same ? requireNonNull(present) : written;
-        boolean lacksIndex = written.indexes().stream()
-                .filter(index -> index.status() == IndexDefinition.Status.CREATING)
-                .anyMatch(index -> {
-                    IndexDefinition now = table.index(index.name());
-                    return now == null || now.status() == IndexDefinition.Status.DELETING;
-                });
+    private CompletableFuture<TableDefinition> outcome(
+            Replacement change, @Nullable TableDefinition present, @Nullable String refusal) {
+        TableDefinition written = change.written();
+        TableDefinition before = change.before();
+        TableDefinition table = present != null && present.id().equals(written.id()) ? present : written;
         boolean gone = table.status() == TableDefinition.Status.DELETED;
-        if (refusal != null && (gone || lacksIndex)) {
+        if (refusal != null && gone) {
             throw refusedByCluster(refusal);
         }
-        return gone ? written : table;
+        if (refusal != null
+                && before != null
+                && before.id().equals(written.id())
+                && lacksNewIndex(table, before, written)) {
+            return undo(before, written, refusal);
+        }
+        return completedFuture(gone ? written : table);
+    }
+
+    /** The refusal of an index that an earlier request has added does not concern this one. */
+    private static boolean lacksNewIndex(TableDefinition table, TableDefinition before, TableDefinition written) {
+        return written.indexes().stream()
+                .filter(index -> before.index(index.name()) == null)
+                .map(index -> table.index(index.name()))
+                .anyMatch(now -> now == null || now.status() == IndexDefinition.Status.DELETING);
+    }
+
+    /** Fails with the refusal once the request's other changes are taken back too, since that error says that nothing has changed. */
+    private CompletableFuture<TableDefinition> undo(TableDefinition before, TableDefinition written, String refusal) {
+        TableUndo undo = new TableUndo(before, written);
+        if (undo.applyTo(written).equals(written)) {
+            throw refusedByCluster(refusal);
+        }
+        return store(
+                        written.name(),
+                        stored -> undo.applyTo(stored.existing(written.name())),
+                        namespace.deadlineIn(namespace.deadline()))
+                .handle((undone, failure) -> {
+                    throw failure == null
+                            ? refusedByCluster(refusal)
+                            : new Refusal(
+                                    Refusal.Kind.OUTCOME_UNKNOWN,
+                                    "a change of a table",
+                                    "the cluster has refused the index, and the request's other changes may remain; see them with DescribeTable. Cause: "
+                                            + refusal);
+                });
     }
 
     private static DynamoException refusedByCluster(@Nullable String cause) {

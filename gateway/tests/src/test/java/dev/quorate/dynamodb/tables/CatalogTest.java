@@ -285,6 +285,45 @@ class CatalogTest {
     }
 
     @Test
+    void aRefusedIndexTakesTheOtherChangesOfItsRequestBack() {
+        gateway.call("CreateTable", PLAIN);
+        gateway.finish("UpdateTable", addIndex("y").replace("by-x", "by-y"));
+        TableDefinition before = cluster.table();
+        cluster.administration.refusal = "at most 1000 buckets";
+        String units = "'ProvisionedThroughput': {'ReadCapacityUnits': 1, 'WriteCapacityUnits': 2}";
+        String request = addIndex("x")
+                .replace(
+                        "'things',",
+                        "'things', 'DeletionProtectionEnabled': true, 'BillingMode': 'PROVISIONED', " + units + ",")
+                .replace("'ALL'}}}", "'ALL'}, " + units + "}}, {'Update': {'IndexName': 'by-y', " + units + "}}");
+
+        assertFails(() -> gateway.call("UpdateTable", request), ErrorType.LIMIT_EXCEEDED, "at most 1000 buckets");
+
+        assertThat(cluster.table()).isEqualTo(before);
+    }
+
+    @Test
+    void aRefusedIndexNeitherFailsNorUndoesAnotherRequest() {
+        gateway.call("CreateTable", PLAIN);
+        cluster.administration.refusal = "at most 1000 buckets";
+        CompletableFuture<VirtualCluster.Call> held = gateway.hold("createIndex");
+        CompletableFuture<JsonNode> refused = gateway.send(
+                "UpdateTable",
+                addIndex("x").replace("'things',", "'things', 'TableClass': 'STANDARD_INFREQUENT_ACCESS',"));
+        cluster.await(held);
+        CompletableFuture<JsonNode> other =
+                gateway.send("UpdateTable", "{'TableName': 'things', 'DeletionProtectionEnabled': true}");
+        cluster.runUntil(() -> cluster.table().settings().deletionProtection());
+
+        held.join().deliver();
+
+        cluster.await(other);
+        assertFails(() -> cluster.await(refused), ErrorType.LIMIT_EXCEEDED, "at most 1000 buckets");
+        assertThat(cluster.table().settings().deletionProtection()).isTrue();
+        assertThat(cluster.table().settings().tableClass()).isEqualTo(TableSettings.TableClass.STANDARD);
+    }
+
+    @Test
     void neitherDropsNorTakesOverABucketWithKeys() {
         gateway.call("CreateTable", PLAIN);
         cluster.put(cluster.table(), "a");
