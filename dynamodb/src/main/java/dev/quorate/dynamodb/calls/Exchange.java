@@ -89,6 +89,18 @@ final class Exchange {
         return catalog.source(table, index);
     }
 
+    /** Fails unless a new read finds the same table and index, so that all pages since {@link #source} were theirs (DB10). */
+    CompletableFuture<?> confirm(ItemSource source) {
+        return catalog.reread(source.table().name()).thenAccept(present -> {
+            if (!source.isIn(present)) {
+                throw new DynamoException(
+                        ErrorType.THROTTLING,
+                        "The table " + present.name()
+                                + " or its index was deleted or replaced during the call; try again");
+            }
+        });
+    }
+
     /**
      * Counts a part of the parsed request until {@link #release}.
      *

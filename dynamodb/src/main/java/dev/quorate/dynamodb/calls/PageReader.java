@@ -38,6 +38,7 @@ final class PageReader {
     private final Deadline deadline;
     private final CompletableFuture<Json.Content> answer = new CompletableFuture<>();
     private boolean resumesByTableKey;
+    private int pages;
 
     /** Whether the node's last page had items that are not in the index. The limit then says little about how many to ask for. */
     private boolean skipped;
@@ -61,11 +62,14 @@ final class PageReader {
 
     CompletableFuture<Json.Content> read() {
         ask(Math.min(result.itemsLeft(), FIRST_ENTRIES));
-        return answer;
+        // Each page names the bucket anew, and may be the first of a later table.
+        return answer.thenCompose(
+                content -> pages == 1 ? answer : exchange.confirm(source).thenApply(confirmed -> content));
     }
 
     private void ask(int entries) {
         skipped = false;
+        pages++;
         var unused = cursor.next(entries, deadline.timeout())
                 .whenComplete((page, failure) -> later(() -> {
                     if (failure == null) {

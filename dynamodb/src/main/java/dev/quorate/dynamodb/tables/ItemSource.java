@@ -85,4 +85,10 @@ public record ItemSource(TableDefinition table, @Nullable IndexDefinition index)
                 ? ConsumedCapacity.ofTable(table.name(), units)
                 : ConsumedCapacity.ofIndex(table.name(), index.name(), index.global(), units);
     }
+
+    /** Whether a later definition of that name is still of this table, and has this index. */
+    public boolean isIn(TableDefinition later) {
+        return later.id().equals(table.id())
+                && (index == null || later.indexes().stream().anyMatch(index::hasSameForm));
+    }
 }

@@ -161,6 +161,26 @@ class QueriesTest {
         assertThat(page.get("Items")).hasSizeBetween(4, 9).endsWith(page.get("LastEvaluatedKey"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Query", "Scan"})
+    void neverMixesTheItemsOfATableAndOfItsSuccessor(String operation) {
+        String request = operation.equals("Query") ? "{" + QUERY + "}" : "{'TableName':'things'}";
+        IntStream.range(0, 2).forEach(i -> calls.put(i, ",'old':{'NULL':true}"));
+        calls.pages.pageEntries = 1;
+        delayEachPageBy(Duration.ofMillis(200));
+        CompletableFuture<Answer> answer = calls.start(operation, request);
+        calls.loop.runFor(Duration.ofMillis(201));
+
+        VirtualCalls other = calls.another(1);
+        other.ok("DeleteTable", "{'TableName':'things'}");
+        other.withThings();
+        IntStream.range(0, 2).forEach(i -> other.put(i, ""));
+
+        assertThat(calls.await(answer).error()).as("%s", answer).isEqualTo("ThrottlingException");
+        assertThat(calls.ok(operation, request).get("Items"))
+                .containsExactlyInAnyOrder(calls.stored(0), calls.stored(1));
+    }
+
     @Test
     void stopsReadingOnceItsClientIsGone() {
         IntStream.range(0, 5).forEach(i -> calls.put(i, ""));
