@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A request whose head was accepted, with as much of its body as has arrived. It knows how much memory its call may need. */
@@ -37,9 +38,10 @@ final class Request {
     private static final Set<String> READS_OF_SEVERAL = Set.of("BatchGetItem", "TransactGetItems", "Query", "Scan");
     static final String TARGET_PREFIX = "DynamoDB_20120810.";
 
-    /** The values of ReturnValues and ReturnValuesOnConditionCheckFailure begin so. */
-    private static final List<byte[]> RETURNED_VALUES =
-            List.of("\"ALL_".getBytes(US_ASCII), "\"UPDATED_".getBytes(US_ASCII));
+    /** The values of ReturnValues and ReturnValuesOnConditionCheckFailure begin so, or have the escape of a capital or of an underscore. */
+    private static final List<byte[]> RETURNED_VALUES = Stream.of("\"ALL_", "\"UPDATED_", "\\u004", "\\u005")
+            .map(word -> word.getBytes(US_ASCII))
+            .toList();
 
     private static final byte[] NO_BYTES = {};
 
@@ -162,7 +164,10 @@ final class Request {
     }
 
     private boolean isRead() {
-        return operation.equals("GetItem") || readsSeveral();
+        return operation.equals("GetItem")
+                || readsSeveral()
+                || operation.startsWith("Describe")
+                || operation.startsWith("List");
     }
 
     /** Such a read reserves only what most answers need. If its answer finds no room, that is dropped, and the read waits and runs again. */

@@ -24,7 +24,10 @@ import javax.crypto.spec.SecretKeySpec;
 public final class Signer {
     static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
-    /** Without them, a signature would also hold for another gateway, time or operation. */
+    /**
+     * The last two bind a signature to its time and its operation. AWS demands the first, but a gateway has no name to compare it with. So a signature holds at
+     * every gateway that has its access key.
+     */
     static final List<String> REQUIRED_HEADERS = List.of("host", "x-amz-date", "x-amz-target");
 
     private static final Pattern BLANKS = Pattern.compile("[ \\t]+");

@@ -133,8 +133,16 @@ class SlowClientsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GetItem, {}, 60", "UpdateItem, {\"ReturnValues\":\"ALL_NEW\"}, 40"})
-    void unreadItemsStayWithinTheLimitAndOnlyReadsRunTwice(String operation, String body, int minCalls) {
+    @CsvSource({
+        "GetItem, {}, 60, 80",
+        "DescribeTable, {}, 60, 80",
+        "ListTables, {}, 60, 80",
+        "ListTagsOfResource, {}, 60, 80",
+        "UpdateItem, {\"ReturnValues\":\"ALL_NEW\"}, 40, 40",
+        "UpdateItem, {\"ReturnValues\":\"\\u0041LL_OLD\"}, 40, 40",
+        "UpdateItem, {\"ReturnValues\":\"UPDATED\\u005fOLD\"}, 40, 40"
+    })
+    void unreadItemsStayWithinTheLimitAndOnlyReadsRunTwice(String operation, String body, int minCalls, int maxCalls) {
         gateway.holdsCalls = true;
         List<Socket> clients = Stream.generate(gateway::client).limit(40).toList();
         clients.forEach(client -> client.readPieces(0));
@@ -149,7 +157,7 @@ class SlowClientsTest {
         }
 
         assertThat(clients).allSatisfy(client -> assertThat(client.outcomes()).containsExactly("OK"));
-        assertThat(gateway.calls.size()).isBetween(minCalls - 1, operation.equals("GetItem") ? 80 : 40);
+        assertThat(gateway.calls.size()).isBetween(minCalls - 1, maxCalls);
     }
 
     @Test
