@@ -5,6 +5,7 @@ import dev.quorate.dynamodb.items.Item;
 import dev.quorate.gateway.steps.Drafts;
 import dev.quorate.gateway.steps.Unit;
 import dev.quorate.gateway.store.Key;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,11 @@ record SingleWrite(Set<Key> keys, TableWrite write, ReturnValues returned)
     @Override
     public long weightBytes(Done done) {
         return StoredItem.lengthOf(done.attributes());
+    }
+
+    @Override
+    public boolean needsWorker() {
+        return TableWrite.areCostly(List.of(write));
     }
 
     private @Nullable StoredItem updatedIn(@Nullable StoredItem item) {

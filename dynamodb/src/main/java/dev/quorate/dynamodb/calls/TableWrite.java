@@ -9,6 +9,7 @@ import dev.quorate.gateway.steps.Drafts;
 import dev.quorate.gateway.store.Key;
 import dev.quorate.gateway.store.Value;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A write that fits its table. Its condition and its update are pure functions of the item (DB8). */
@@ -36,6 +37,9 @@ final class TableWrite {
         }
     }
 
+    /** This takes about as long as parsing a large item, which any write may have to do. */
+    private static final long MAX_LOOP_WORK_BYTES = 4L * Item.MAX_BYTES;
+
     private final Write request;
     private final TableDefinition table;
     private final Key key;
@@ -60,6 +64,15 @@ final class TableWrite {
         String expiring = table.timeToLive().expiringAttribute();
         this.outline = subject.only(
                 name -> table.keys().has(name) || (name.equals(expiring) && subject.get(name) instanceof NumberValue));
+    }
+
+    /** Whether their expressions together may compute for too long to run on the loop. */
+    static boolean areCostly(List<TableWrite> writes) {
+        long workBytes = 0;
+        for (TableWrite write : writes) {
+            workBytes += write.request.expressions().workBytes();
+        }
+        return workBytes > MAX_LOOP_WORK_BYTES;
     }
 
     Key key() {
@@ -92,7 +105,7 @@ final class TableWrite {
     }
 
     /**
-     * Changes no draft.
+     * Changes no draft, and may run on a worker.
      *
      * @throws DynamoException if the condition is false, or the update does not fit the item
      */

@@ -86,6 +86,11 @@ final class TransactionUnit implements Unit<ItemState, Json.Content> {
         return 0;
     }
 
+    @Override
+    public boolean needsWorker() {
+        return TableWrite.areCostly(writes);
+    }
+
     /** A short update can make a large item, so it stops as soon as the items exceed what a commit takes. */
     private List<TableWrite.Change> evaluate(Drafts<ItemState> drafts) {
         long[] bytes = {0};

@@ -40,6 +40,18 @@ record Comparison(Operator operator, List<Operand> operands) implements Conditio
         };
     }
 
+    /** A comparison ends with the shorter of its two values, and a search reads both. */
+    @Override
+    public long workBytes() {
+        long first = operands.get(0).maxBytes();
+        return operator == Operator.CONTAINS
+                ? first + operands.get(1).maxBytes()
+                : operands.stream()
+                        .skip(1)
+                        .mapToLong(other -> Math.min(first, other.maxBytes()))
+                        .sum();
+    }
+
     static boolean isBelow(@Nullable AttributeValue lower, @Nullable AttributeValue upper, boolean orEqual) {
         return lower instanceof Scalar low
                 && upper instanceof Scalar high

@@ -10,6 +10,9 @@ public sealed interface Condition permits Condition.And, Condition.Or, Condition
     /** @param item {@link Item#EMPTY} if it does not exist */
     boolean holdsFor(Item item);
 
+    /** At most so many bytes are searched or compared for one item. */
+    long workBytes();
+
     /** The names of the top-level attributes that it reads, in their order. */
     default Set<String> attributes() {
         Set<String> names = new LinkedHashSet<>();
@@ -38,6 +41,11 @@ public sealed interface Condition permits Condition.And, Condition.Or, Condition
             }
             return true;
         }
+
+        @Override
+        public long workBytes() {
+            return all.stream().mapToLong(Condition::workBytes).sum();
+        }
     }
 
     record Or(List<Condition> any) implements Condition {
@@ -50,12 +58,22 @@ public sealed interface Condition permits Condition.And, Condition.Or, Condition
             }
             return false;
         }
+
+        @Override
+        public long workBytes() {
+            return any.stream().mapToLong(Condition::workBytes).sum();
+        }
     }
 
     record Not(Condition negated) implements Condition {
         @Override
         public boolean holdsFor(Item item) {
             return !negated.holdsFor(item);
+        }
+
+        @Override
+        public long workBytes() {
+            return negated.workBytes();
         }
     }
 }

@@ -177,6 +177,11 @@ public final class Expressions {
         return memoryBytes;
     }
 
+    /** At most so many bytes are searched, compared or copied by the condition and the update for one item, beyond one pass over it. */
+    public long workBytes() {
+        return (condition == null ? 0 : condition.workBytes()) + update().workBytes();
+    }
+
     /** The condition of a write, or the filter of a query or a scan; null if there is none. */
     public @Nullable Condition condition() {
         return condition;

@@ -28,6 +28,16 @@ sealed interface Operand
         return null;
     }
 
+    /** A bound for the size of its value. */
+    default int maxBytes() {
+        return Item.MAX_BYTES;
+    }
+
+    /** At most so many bytes are copied to compute its value. */
+    default long workBytes() {
+        return 0;
+    }
+
     /** For updates, in which a missing value is an error. */
     default AttributeValue requiredIn(Item item) {
         AttributeValue value = valueIn(item);
@@ -46,6 +56,11 @@ sealed interface Operand
         @Override
         public AttributeType type() {
             return value.type();
+        }
+
+        @Override
+        public int maxBytes() {
+            return value.size();
         }
     }
 
@@ -75,6 +90,11 @@ sealed interface Operand
         public AttributeType type() {
             return AttributeType.N;
         }
+
+        @Override
+        public int maxBytes() {
+            return Integer.BYTES;
+        }
     }
 
     record IfNotExists(DocumentPath path, Operand fallback) implements Operand {
@@ -82,6 +102,11 @@ sealed interface Operand
         public @Nullable AttributeValue valueIn(Item item) {
             AttributeValue value = path.valueIn(item);
             return value != null ? value : fallback.valueIn(item);
+        }
+
+        @Override
+        public long workBytes() {
+            return fallback.workBytes();
         }
     }
 
@@ -109,6 +134,11 @@ sealed interface Operand
         public AttributeType type() {
             return AttributeType.L;
         }
+
+        @Override
+        public long workBytes() {
+            return maxBytes() + head.workBytes() + tail.workBytes();
+        }
     }
 
     record Sum(Operand left, Operand right, boolean subtracts) implements Operand {
@@ -119,6 +149,11 @@ sealed interface Operand
                 return subtracts ? number.minus(second) : number.plus(second);
             }
             throw validation(WRONG_TYPE);
+        }
+
+        @Override
+        public long workBytes() {
+            return left.workBytes() + right.workBytes();
         }
 
         @Override

@@ -38,21 +38,31 @@ public final class Update {
 
     private final PathTree<Action> actions = new PathTree<>();
     private final boolean onlyRemoves;
+    private final long workBytes;
     private final String wrongType;
 
     /** @param wrongType the message for an ADD or a DELETE that does not fit the stored value */
     Update(List<Action> actions, String wrongType) {
         boolean removes = !actions.isEmpty();
+        long work = 0;
         for (Action action : actions) {
+            Operand operand = action.operand();
+            work += operand == null ? 0 : operand.workBytes();
             this.actions.add(action.path(), action);
             removes &= action.kind() == Kind.REMOVE || action.kind() == Kind.DELETE;
         }
         this.onlyRemoves = removes;
+        this.workBytes = work;
         this.wrongType = wrongType;
     }
 
     static DynamoException tooLarge() {
         return validation("Item size to update has exceeded the maximum allowed size");
+    }
+
+    /** Of its operands. The actions themselves do not overlap, so together they read the item once. */
+    long workBytes() {
+        return workBytes;
     }
 
     /** Refuses an action on a key attribute of the table. Call it once, before the item is read. */

@@ -18,15 +18,22 @@ import dev.quorate.gateway.server.Resources;
 import dev.quorate.gateway.server.ServerSettings;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.SplittableRandom;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The API of DynamoDB for a {@link GatewayServer}. It has no threads of its own. */
+/** The API of DynamoDB for a {@link GatewayServer}. Its only threads are the workers for costly expressions. */
 public final class DynamoGateway implements Frontend {
     /** A connection may hold a head of 20 KiB twice, a small body with its parsed form, and the buffers of TLS. */
     private static final int HEAP_BYTES_PER_CONNECTION = 128 << 10;
+
+    /** Each holds a parsed item, which no budget counts. */
+    private static final int MAX_WORKERS = 2;
 
     /**
      * What the operator has chosen.
@@ -40,8 +47,10 @@ public final class DynamoGateway implements Frontend {
 
     private final Services services;
     private final Consumer<MetricsText> moreMetrics;
+    private final Runnable endWorkers;
 
-    DynamoGateway(Services services, Consumer<MetricsText> moreMetrics) {
+    DynamoGateway(Services services, Consumer<MetricsText> moreMetrics, Runnable endWorkers) {
+        this.endWorkers = endWorkers;
         this.services = services;
         this.moreMetrics = moreMetrics;
     }
@@ -61,8 +70,16 @@ public final class DynamoGateway implements Frontend {
     public static GatewayServer start(Settings settings, Catalog.Ports ports, Pages pages, Log log) throws IOException {
         return new GatewayServer("dynamodb", log, loop -> {
             SplittableRandom random = new SplittableRandom();
+            // The threads start with their first task, and the queue has at most one for each running step.
+            ThreadPoolExecutor workers = new ThreadPoolExecutor(
+                    MAX_WORKERS,
+                    MAX_WORKERS,
+                    0,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    new DefaultThreadFactory("dynamodb-worker", true));
             Resources<ItemState> resources =
-                    Resources.of(settings.server(), ports.store(), ItemState::new, loop, loop, random.split(), log);
+                    Resources.of(settings.server(), ports.store(), ItemState::new, loop, workers, random.split(), log);
             Catalog catalog = new Catalog(
                     settings.namespace(),
                     ports,
@@ -73,7 +90,18 @@ public final class DynamoGateway implements Frontend {
             Calls calls = new Calls(resources, catalog, new TableCalls(catalog), pages);
             return new DynamoGateway(
                     new Services(resources, calls::call, settings.keys(), random),
-                    metrics -> add(catalog.counts(), metrics));
+                    metrics -> {
+                        add(catalog.counts(), metrics);
+                        metrics.add(
+                                "worker_tasks_total",
+                                "Evaluations of costly expressions that were given to the workers.",
+                                workers.getTaskCount());
+                        metrics.add(
+                                "worker_tasks_waiting",
+                                "Evaluations of costly expressions that wait for a worker.",
+                                workers.getQueue().size());
+                    },
+                    workers::shutdownNow);
         });
     }
 
@@ -121,5 +149,7 @@ public final class DynamoGateway implements Frontend {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        endWorkers.run();
+    }
 }

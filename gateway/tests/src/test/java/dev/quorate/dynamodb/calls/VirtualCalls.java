@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import tools.jackson.databind.JsonNode;
 
 /** One gateway's calls on virtual time, with the store in memory. In the bodies of requests, an apostrophe stands for a quotation mark. */
@@ -44,6 +45,8 @@ public final class VirtualCalls implements Endpoint, Client {
     /** Passes for each item that a read adds to its answer. */
     Duration workOfItem = Duration.ZERO;
 
+    Executor workers;
+
     private final Calls calls;
 
     public VirtualCalls() {
@@ -57,6 +60,7 @@ public final class VirtualCalls implements Endpoint, Client {
     private VirtualCalls(VirtualLoop loop, MemoryStore store, MemoryAdministration shared, long seed) {
         this.loop = loop;
         this.store = store;
+        workers = loop;
         administration = shared == null ? new MemoryAdministration(store) : shared;
         pages = new MemoryPages(store, administration::index);
         ServerSettings settings = new ServerSettings(
@@ -65,7 +69,8 @@ public final class VirtualCalls implements Endpoint, Client {
                 DEADLINE,
                 null,
                 Capacity.ofHeap(256 << 20));
-        resources = Resources.of(settings, store, ItemState::new, loop, loop, new Random(seed), log::add);
+        resources = Resources.of(
+                settings, store, ItemState::new, loop, task -> workers.execute(task), new Random(seed), log::add);
         Catalog catalog = administration.catalog(loop);
         calls = new Calls(resources, catalog, new TableCalls(catalog), pages);
     }

@@ -85,7 +85,7 @@ final class VirtualGateway implements AutoCloseable {
                     new SplittableRandom(1),
                     log::add);
             services = new Services(resources, this::call, keys, new SplittableRandom(2));
-            connections = new Connections(new DynamoGateway(services, metrics -> {}), () -> {});
+            connections = new Connections(new DynamoGateway(services, metrics -> {}, () -> {}), () -> {});
         }
         Socket client = new Socket();
         connections.add(client);
