@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * if it fits, and replaces it otherwise. Confined to the loop.
  */
 final class BucketReconciler implements Workers.Work {
+    /** A build also stands still for a moment while the nodes learn of its index. */
+    private static final Duration MIN_REPORTED_STALL = Duration.ofSeconds(10);
+
     private final Namespace namespace;
     private final Definitions definitions;
     private final String name;
@@ -33,7 +36,10 @@ final class BucketReconciler implements Workers.Work {
     private String settlingId = "";
 
     private @Nullable Deadline settled;
-    private String obstacle = "";
+    /** Null while the build goes on. */
+    private @Nullable Deadline stalled;
+
+    private boolean hasWarned;
     private @Nullable String refusal;
 
     BucketReconciler(Namespace namespace, Definitions definitions, String name) {
@@ -186,13 +192,18 @@ final class BucketReconciler implements Workers.Work {
 
     /** An obstacle may quote a key, so the log only points to it. */
     private void report(IndexDefinition index, String present) {
-        if (obstacle.isEmpty() && !present.isEmpty()) {
+        if (present.isEmpty()) {
+            stalled = null;
+            hasWarned = false;
+        } else if (stalled == null) {
+            stalled = new Deadline(namespace.loop(), MIN_REPORTED_STALL.toNanos());
+        } else if (!hasWarned && stalled.leftNanos() <= 0) {
+            hasWarned = true;
             namespace
                     .log()
                     .accept("warning: the build of the index " + index.name() + " of the table " + name
                             + " stands still; see the cause: kvctl index ls --bucket " + bucket);
         }
-        obstacle = present;
     }
 
     /**

@@ -27,9 +27,12 @@ public final class Descriptions {
     /** That of {@code DescribeTimeToLive}. */
     public static Json.Content ofTimeToLive(TableDefinition table) {
         TimeToLive timeToLive = table.timeToLive();
+        // Programs enable it again unless they see ENABLED, and DynamoDB deletes older items late too.
+        TimeToLive.Status status =
+                timeToLive.expiringAttribute() == null ? timeToLive.status() : TimeToLive.Status.ENABLED;
         return Json.object(json -> {
             json.writeObjectPropertyStart("TimeToLiveDescription");
-            json.writeStringProperty("TimeToLiveStatus", timeToLive.status().name());
+            json.writeStringProperty("TimeToLiveStatus", status.name());
             if (!timeToLive.attribute().isEmpty()) {
                 json.writeStringProperty("AttributeName", timeToLive.attribute());
             }

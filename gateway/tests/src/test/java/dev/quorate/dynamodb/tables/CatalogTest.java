@@ -150,6 +150,9 @@ class CatalogTest {
                         .asString())
                 .isEqualTo("CREATING");
         assertFails(() -> cluster.await(gateway.catalog.source(TABLE, "by-x")), ErrorType.VALIDATION, "backfilling");
+        assertThat(cluster.log).isEmpty();
+        cluster.run(Duration.ofSeconds(30));
+        assertThat(cluster.log).singleElement().asString().contains("stands still");
 
         cluster.administration.finishBuilds();
         cluster.runUntil(cluster::isSettled);
@@ -172,7 +175,8 @@ class CatalogTest {
         cluster.put(cluster.table(), "ancient", Duration.ofDays(-6 * 365));
 
         gateway.call("UpdateTimeToLive", timeToLive(true));
-        assertThat(timeToLiveStatus()).isEqualTo("ENABLING");
+        assertThat(cluster.isSettled()).isFalse();
+        assertThat(timeToLiveStatus()).isEqualTo("ENABLED");
         cluster.runUntil(cluster::isSettled);
         assertThat(timeToLiveStatus()).isEqualTo("ENABLED");
         assertThat(cluster.items()).hasSize(4);
