@@ -195,7 +195,11 @@ public final class MemoryAdministration implements Administration, KeyLists {
     }
 
     private Index added(Index index, boolean ready) {
-        return index.toBuilder().setId(++lastId).setReady(ready).setBuildObstacle(ready ? "" : "held").build();
+        return index.toBuilder()
+                .setId(++lastId)
+                .setReady(ready)
+                .setBuildObstacle(ready ? "" : "held")
+                .build();
     }
 
     private static Bucket withIndexes(Bucket bucket, Stream<Index> indexes) {
