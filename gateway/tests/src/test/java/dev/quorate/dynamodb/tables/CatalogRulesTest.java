@@ -115,7 +115,7 @@ class CatalogRulesTest {
         one.call("CreateTable", PLAIN);
         writeSlowlyThrough(other);
         // Its definition is not renewed, so it is used for as long as it may be.
-        other.hold("read");
+        var unused = other.hold("read");
         one.call("UpdateTimeToLive", timeToLive(true));
         cluster.run(Duration.ofSeconds(20));
         assertThat(cluster.isSettled()).isTrue();
