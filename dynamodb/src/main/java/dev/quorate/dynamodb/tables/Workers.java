@@ -16,6 +16,7 @@ import java.util.function.Function;
  * Runs one kind of background work in steps, at most once for each table with an unfinished change. It repeats a step that has failed. If that does not help,
  * it rests and then ends, and the next read of the definition starts the work again. Confined to the loop.
  */
+@SuppressWarnings("UndefinedEquals") // Waiters are told apart by their identity.
 final class Workers<W extends Workers.Work> {
     /** The gateway that has stored a change has usually finished it by then. */
     private static final Duration HEAD_START = Duration.ofMillis(500);
