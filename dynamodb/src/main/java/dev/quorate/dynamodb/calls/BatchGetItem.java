@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /** {@code BatchGetItem}. It leaves keys unprocessed only when its answer is full, and otherwise fails whole (DB11). */
@@ -54,6 +55,7 @@ final class BatchGetItem implements ItemCall {
     private int running;
     private long answerBytes;
     private boolean isFull;
+    private @Nullable Throwable failure;
 
     BatchGetItem(Parameters request, Exchange exchange) {
         Parameter requestItems = request.required("RequestItems");
@@ -119,27 +121,35 @@ final class BatchGetItem implements ItemCall {
     }
 
     private void proceed(Exchange exchange) {
-        while (!isFull && started < gets.size() && running < MAX_RUNNING_READS) {
+        while (!isFull && failure == null && started < gets.size() && running < MAX_RUNNING_READS) {
             int position = started++;
             running++;
-            var unused = gets.get(position)
-                    .readAlone(keys.get(position), detail, exchange)
+            var unused = CompletableFuture.completedFuture(gets.get(position))
+                    .thenCompose(get -> get.readAlone(keys.get(position), detail, exchange))
                     .thenAccept(item -> add(position, item, exchange))
-                    .exceptionally(failure -> {
-                        answer.completeExceptionally(failure);
-                        return null;
-                    });
+                    .whenComplete((added, failed) -> readEnded(failed, exchange));
         }
-        if (running == 0) {
+        // Also a failure waits for the other reads, since the call's memory is given to others when it ends.
+        if (running == 0 && failure == null) {
             answer.complete(Json.object(this::writeAnswer));
+        } else if (running == 0) {
+            answer.completeExceptionally(failure);
         }
     }
 
+    private void readEnded(@Nullable Throwable failed, Exchange exchange) {
+        running--;
+        if (failed != null && failure == null) {
+            failure = failed;
+            found.clear();
+        }
+        proceed(exchange);
+    }
+
     private void add(int position, Get.Found item, Exchange exchange) {
-        if (answer.isDone()) {
+        if (failure != null) {
             return;
         }
-        running--;
         int bytes = StoredItem.lengthOf(item.item());
         if (answerBytes + bytes > MAX_ANSWER_BYTES) {
             isFull = true;
@@ -148,7 +158,6 @@ final class BatchGetItem implements ItemCall {
             answerBytes += bytes;
             found.put(position, item);
         }
-        proceed(exchange);
     }
 
     private void writeAnswer(JsonGenerator json) {

@@ -10,14 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.dynamodb.comparison.Answer;
 import dev.quorate.gateway.FaultyNetwork;
 import dev.quorate.gateway.HeldNetwork;
+import dev.quorate.gateway.MemoryStore;
 import dev.quorate.gateway.RefusingNetwork;
 import dev.quorate.gateway.server.Budget;
+import dev.quorate.gateway.store.Key;
 import dev.quorate.sdk.QuorateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -142,6 +145,29 @@ class BatchesTest {
         calls.roomBytes = 500;
 
         assertThat(calls.call("BatchGetItem", gets(25, "")).error()).isEqualTo("ThrottlingException");
+    }
+
+    @Test
+    void aFailedBatchEndsOnlyWhenItsOtherReadsHoldNoMemory() {
+        calls.ok("BatchWriteItem", puts(25, ""));
+        calls.roomBytes = 0;
+        HeldNetwork slow = new HeldNetwork(false);
+        MemoryStore.Network quick = calls.store.network;
+        calls.store.network = new MemoryStore.Network() {
+            @Override
+            public <T> CompletableFuture<T> carry(boolean isWrite, List<Key> keys, Supplier<T> effect) {
+                return (keys.contains(VirtualCalls.storedKeyOf(3)) ? slow : quick).carry(isWrite, keys, effect);
+            }
+        };
+
+        var batch = calls.start("BatchGetItem", gets(25, ""));
+        calls.ok("GetItem", "{'TableName':'things','Key':{" + keyOf(99) + "}}");
+        assertThat(slow.held()).isOne();
+        assertThat(batch).isNotDone();
+
+        slow.open();
+        calls.ok("GetItem", "{'TableName':'things','Key':{" + keyOf(99) + "}}");
+        assertThat(batch).isCompletedWithValueMatching(answer -> "ThrottlingException".equals(answer.error()));
     }
 
     /** Each step of a path takes two bytes of a request, and hundreds of memory. */
