@@ -27,6 +27,9 @@ import java.util.function.Consumer;
 
 /** Puts the gateway for DynamoDB clients together. */
 final class DynamodbProcess {
+    /** An idle gateway has about 18 MiB of objects, and the largest item takes many times its size while it is parsed. */
+    private static final long UNCOUNTED_BYTES = 32 << 20;
+
     private DynamodbProcess() {}
 
     static void run(DynamodbOptions options, GatewayOptions common, GlobalOptions global) throws InterruptedException {
@@ -34,7 +37,9 @@ final class DynamodbProcess {
         try (GatewayProcess process = new GatewayProcess(common, global);
                 NodeAdministration administration = new NodeAdministration(() -> admin(global))) {
             ServerSettings server = process.settings(
-                    options.listen, new ClientSecrets("--credentials-file", "a signature", options.credentialsFile));
+                    options.listen,
+                    new ClientSecrets("--credentials-file", "a signature", options.credentialsFile),
+                    UNCOUNTED_BYTES);
             AccessKeys keys = options.credentialsFile == null
                     ? null
                     : process.watch(

@@ -58,8 +58,9 @@ public final class GatewayProcess implements AutoCloseable {
      * Checks the options, and refuses a gateway that would lend its access to strangers.
      *
      * @param listen the command's {@code --listen}
+     * @param uncountedBytes of the heap, for what no limit counts
      */
-    public ServerSettings settings(String listen, ClientSecrets secrets) {
+    public ServerSettings settings(String listen, ClientSecrets secrets, long uncountedBytes) {
         InetSocketAddress address = StartChecks.address("--listen", listen);
         StartChecks.options(options);
         StartChecks.access(
@@ -72,7 +73,7 @@ public final class GatewayProcess implements AutoCloseable {
                 options.metrics == null ? null : StartChecks.address("--metrics", options.metrics),
                 options.deadline,
                 options.certificate == null ? null : tls(resolved(options.certificate)),
-                Capacity.ofHeap(Runtime.getRuntime().maxMemory()));
+                Capacity.ofHeap(Runtime.getRuntime().maxMemory(), uncountedBytes));
     }
 
     /**

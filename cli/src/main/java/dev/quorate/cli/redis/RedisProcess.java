@@ -25,7 +25,7 @@ final class RedisProcess {
                 "a bucket is named twice, so two databases would share their keys");
         try (GatewayProcess process = new GatewayProcess(common, global)) {
             ClientSecrets secrets = new ClientSecrets("--password-file", "a password", options.passwordFile);
-            ServerSettings server = process.settings(options.listen, secrets);
+            ServerSettings server = process.settings(options.listen, secrets, /* uncountedBytes= */ 0);
             Passwords passwords = options.passwordFile == null
                     ? null
                     : process.watch("password", options.passwordFile, Passwords::new, Passwords::replace);

@@ -12,10 +12,16 @@ public record Capacity(int connections, long requestBytes, long replyBytes, long
 
     /** The full limits need a heap of 384 MiB. The smallest still hold a request of 4 MiB with 10,000 arguments. */
     public static Capacity ofHeap(long heapBytes) {
+        return ofHeap(heapBytes, 0);
+    }
+
+    /** @param uncountedBytes of the heap, for what no limit counts */
+    public static Capacity ofHeap(long heapBytes, long uncountedBytes) {
+        long sharedBytes = Math.max(heapBytes / 4, heapBytes - uncountedBytes);
         return new Capacity(
                 (int) Math.min(10_000, heapBytes / (32 << 10)),
-                Math.max(10 * MIB, Math.min(64 * MIB, heapBytes / 6)),
-                Math.min(128 * MIB, heapBytes / 3),
-                heapBytes / 6);
+                Math.max(10 * MIB, Math.min(64 * MIB, sharedBytes / 6)),
+                Math.min(128 * MIB, sharedBytes / 3),
+                sharedBytes / 6);
     }
 }

@@ -190,7 +190,8 @@ class SandboxTest {
         String script = "local function onward() redis.call('rpush') end local function refused() %s end " + catching
                 + " onward()";
 
-        assertThat(key.refusal(script.formatted("redis.pcall('get', 'other')"))).contains("only the keys that it declares");
+        assertThat(key.refusal(script.formatted("redis.pcall('get', 'other')")))
+                .contains("only the keys that it declares");
         assertThat(key.refusal(script.formatted("while true do end"))).contains("instructions");
         assertThat(key.refusal(script.formatted("string.rep('x', 2^30)"))).contains("memory");
     }
