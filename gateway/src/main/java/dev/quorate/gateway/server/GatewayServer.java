@@ -33,7 +33,7 @@ public final class GatewayServer implements AutoCloseable {
     /** A connection whose reading pauses keeps what it has read, outside of the budget. */
     private static final int LARGEST_READ_BYTES = 16 << 10;
 
-    private static final int MOST_METRICS_CONNECTIONS = 64;
+    private static final int MAX_METRICS_CONNECTIONS = 64;
     private static final long METRICS_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** After the last step, clients get this long to read their replies. */
@@ -143,7 +143,7 @@ public final class GatewayServer implements AutoCloseable {
     private void acceptForMetrics(SocketChannel channel, Readiness readiness) {
         metricsConnections++;
         var unused = channel.closeFuture().addListener(closed -> metricsConnections--);
-        loop.after(metricsConnections > MOST_METRICS_CONNECTIONS ? 0 : METRICS_PATIENCE_NANOS, () -> {
+        loop.after(metricsConnections > MAX_METRICS_CONNECTIONS ? 0 : METRICS_PATIENCE_NANOS, () -> {
             var ignored = channel.close();
         });
         channel.pipeline()

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Step<S extends State<S>> implements Reading.Listener {
     /** A write that has less than this part of the deadline is not sent, because it would probably end with an unknown outcome. */
-    private static final int LEAST_SHARE_OF_WRITE = 8;
+    private static final int MIN_SHARE_OF_WRITE = 8;
 
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final long LONGEST_OUTAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long MAX_OUTAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Steps<S> steps;
     private final Loop loop;
@@ -76,7 +76,7 @@ final class Step<S extends State<S>> implements Reading.Listener {
     /** The SDK gives up after a few quick attempts. Django takes a failed read for a logout, so a short outage is better waited out. */
     @Override
     public void readFailed(Refusal refusal) {
-        long longestNanos = Math.min(LONGEST_OUTAGE_PAUSE_NANOS, leastNanos());
+        long longestNanos = Math.min(MAX_OUTAGE_PAUSE_NANOS, leastNanos());
         long pauseNanos = steps.random().nextLong(longestNanos / 2, longestNanos + 1);
         if (mayPassApart(refusal)) {
             separate();
@@ -225,11 +225,11 @@ final class Step<S extends State<S>> implements Reading.Listener {
 
     /** Up to the duration of the last attempt, which is about as long as a rival needs. */
     private long randomPause() {
-        return steps.random().nextLong(1 + Math.min(LONGEST_PAUSE_NANOS, loop.nanos() - attemptStartNanos));
+        return steps.random().nextLong(1 + Math.min(MAX_PAUSE_NANOS, loop.nanos() - attemptStartNanos));
     }
 
     private long leastNanos() {
-        return deadline.lengthNanos() / LEAST_SHARE_OF_WRITE;
+        return deadline.lengthNanos() / MIN_SHARE_OF_WRITE;
     }
 
     private boolean isLate(long afterNanos) {

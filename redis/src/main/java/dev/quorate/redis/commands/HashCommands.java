@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /** The commands on hashes. A hash is one stored value, so each of them reads the whole hash, and each change writes it. */
 final class HashCommands {
     /** A match can take a step for each byte of the pattern and each byte of a name, and no other command is served meanwhile. */
-    private static final long MOST_STEPS_OF_MATCH = 64L * Limits.MAX_RECORD_BYTES;
+    private static final long MAX_STEPS_OF_MATCH = 64L * Limits.MAX_RECORD_BYTES;
 
     private HashCommands() {}
 
@@ -103,11 +103,11 @@ final class HashCommands {
     private static Predicate<Bytes> matcher(Glob pattern, HashContent hash) {
         long nameBytes =
                 hash.fields().keySet().stream().mapToLong(Bytes::length).sum();
-        if (nameBytes * pattern.length() > MOST_STEPS_OF_MATCH) {
+        if (nameBytes * pattern.length() > MAX_STEPS_OF_MATCH) {
             throw Refusal.limit(
                     "the pattern of HSCAN",
                     "the pattern has " + pattern.length() + " bytes, more than the limit of "
-                            + MOST_STEPS_OF_MATCH / nameBytes + " for a hash whose names have " + nameBytes + " bytes");
+                            + MAX_STEPS_OF_MATCH / nameBytes + " for a hash whose names have " + nameBytes + " bytes");
         }
         return pattern.matcher();
     }
