@@ -43,8 +43,13 @@ final class WriteCall<T> extends Call<Versioned<T>> {
      * @param value null to delete
      * @param explicitContext what the write replaces; null to carry the context of this client's last write of the key
      * @param basis the stored values from which the value was made, oldest first
+     * @param absence that must have lasted; the options then have {@code ifAbsent}
      */
-    record Change<T>(@Nullable T value, @Nullable Context explicitContext, List<ByteString> basis) {
+    record Change<T>(@Nullable T value, @Nullable Context explicitContext, List<ByteString> basis, @Nullable Absence absence) {
+        Change(@Nullable T value, @Nullable Context explicitContext, List<ByteString> basis) {
+            this(value, explicitContext, basis, null);
+        }
+
         Change(@Nullable T value, @Nullable Context explicitContext) {
             this(value, explicitContext, List.of());
         }
@@ -80,6 +85,9 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         this.wireOptions = Options.toWire(options).setRequestId(engine.newRequestId());
         if (encoded != null) {
             setExpiry(options, wireOptions);
+        }
+        if (change.absence() != null) {
+            wireOptions.setIfAbsentSince(change.absence().version());
         }
         this.demand = shape.demand();
         this.needsExpiry = encoded != null && options.keepTtl() && !options.ifAbsent();
@@ -200,8 +208,9 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     @Override
     CallKind callKind() {
         CallKind plain = super.callKind();
-        // A version never returns, so at most one attempt finds the one that the context names. An absence can return.
-        if (plain == CallKind.LINEARIZABLE && explicitContext != null && !requiresAbsence(0)) {
+        // A version never returns, so at most one attempt finds the one that is named. A mere absence can return.
+        boolean namesVersion = requiresAbsence(0) ? wireOptions.getIfAbsentSince() != 0 : explicitContext != null;
+        if (plain == CallKind.LINEARIZABLE && namesVersion) {
             return demand == TypeDemand.LEASE ? CallKind.LEASE : CallKind.CONDITIONAL;
         }
         // Two deletions of what an update has read leave what one leaves.

@@ -65,13 +65,12 @@ final class Batch<S extends State<S>> {
         return Limits.excess("bytes to write", bytes, Limits.MAX_TRANSACTION_BYTES);
     }
 
-    /** A compare-and-set needs a read, cannot tell absences apart, and deletes only a present key. */
+    /** A compare-and-set needs a read, and deletes only a present key. */
     boolean needsTransaction() {
         Store.Action first = actions.get(0);
         Store.Read read = first.read();
         return actions.size() > 1
                 || read == null
-                || first.absence() != null
                 || (read.value() == null && first.next() == null);
     }
 

@@ -33,10 +33,7 @@ public final class Drafts<S extends State<S>> {
         return snapshot.version(named(key));
     }
 
-    /**
-     * Of a key whose {@link #version} is 0; null for any other, and below level 12. After this call, the step's write also fails if the key comes and goes
-     * before it.
-     */
+    /** Of a key whose {@link #version} is 0; null for any other, and below level 12. */
     public @Nullable Absence absence(Key key) {
         return snapshot.absence(named(key));
     }

@@ -22,9 +22,6 @@ final class Snapshot<S extends State<S>> {
     private final Map<Key, S> states = new HashMap<>(2);
     private final Set<Key> changed = new HashSet<>(2);
 
-    /** Those on which a unit relies. */
-    private final Map<Key, Absence> absences = new HashMap<>(0);
-
     Snapshot(Map<Key, Store.Read> reads, long nowMillis, State.Source<S> source, int recordLimitBytes) {
         this.reads = reads;
         this.nowMillis = nowMillis;
@@ -55,12 +52,7 @@ final class Snapshot<S extends State<S>> {
 
     @Nullable
     Absence absence(Key key) {
-        Absence absence =
-                version(key) == 0 ? Objects.requireNonNull(reads.get(key)).absence() : null;
-        if (absence != null) {
-            absences.put(key, absence);
-        }
-        return absence;
+        return version(key) == 0 ? Objects.requireNonNull(reads.get(key)).absence() : null;
     }
 
     /** An unchanged draft is kept too, since it may have decoded its value. */
@@ -84,7 +76,7 @@ final class Snapshot<S extends State<S>> {
                             || read.value() != null
                             || state(key).showsEveryChange());
             if (changes || read != null) {
-                actions.add(new Store.Action(key, read, changes, next, absences.get(key)));
+                actions.add(new Store.Action(key, read, changes, next));
             }
         }
         return actions;

@@ -119,12 +119,12 @@ public final class SdkStore implements Store {
     }
 
     private static ActionOptions conditionOf(Action action) {
-        Absence absence = action.absence();
-        if (absence != null) {
-            return ActionOptions.ifAbsentSince(absence);
-        }
         Read read = action.read();
-        return read == null ? ActionOptions.DEFAULT : ActionOptions.ifVersion(read.version());
+        if (read == null) {
+            return ActionOptions.DEFAULT;
+        }
+        Absence absence = read.absence();
+        return absence == null ? ActionOptions.ifVersion(read.version()) : ActionOptions.ifAbsentSince(absence);
     }
 
     /** Even "never" is stated, because the bucket's default TTL would silently become the window of a rate limiter. */
@@ -199,6 +199,10 @@ public final class SdkStore implements Store {
                 return bucket.deleteAsync(key.name(), seen, options.withIfCurrent(true));
             }
             WriteOptions expiring = options.withExpireTime(expiryOf(next));
+            Absence absence = absence();
+            if (absence != null) {
+                return bucket.putIfAbsentSinceAsync(key.name(), next.bytes(), absence, expiring);
+            }
             return seen.isPresent()
                     ? bucket.putIfCurrentAsync(key.name(), seen.with(next.bytes()), expiring)
                     : bucket.putAsync(key.name(), next.bytes(), expiring.withIfAbsent(true));

@@ -25,7 +25,7 @@ public interface Store {
         long timeMillis();
 
         /**
-         * Writes on the condition that the key is still as it was read.
+         * Writes on the condition that the key was not written since it was read.
          *
          * @param next null to delete the key, which then was present
          */
@@ -35,16 +35,14 @@ public interface Store {
     /**
      * What a transaction does to one key. It has a condition, a change, or both.
      *
-     * @param read the key must still have its version; null for no condition
+     * @param read the key must still be as it was read, and must not even have come and gone since; null for no condition
      * @param next if it changes the key: null to delete it
-     * @param absence of the read, if the key must not even have come and gone since
      */
     record Action(
             Key key,
             @Nullable Read read,
             boolean changes,
-            @Nullable Value next,
-            @Nullable Absence absence) {}
+            @Nullable Value next) {}
 
     /** The answers to a write that say for certain what became of it, and that a step can act on. */
     sealed interface Written {}

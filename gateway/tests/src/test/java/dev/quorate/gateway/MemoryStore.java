@@ -162,8 +162,10 @@ public final class MemoryStore implements Store {
     }
 
     private boolean meetsCondition(Action action) {
-        return (action.read() == null || action.read().version() == versionOf(action.key()))
-                && (action.absence() == null || absenceOf(action.key()).continues(action.absence()));
+        Read read = action.read();
+        return read == null
+                || (read.version() == versionOf(action.key())
+                        && (read.absence() == null || absenceOf(action.key()).continues(read.absence())));
     }
 
     /** Each read of a real store takes memory of its own. */
@@ -197,7 +199,7 @@ public final class MemoryStore implements Store {
             implements Read {
         @Override
         public CompletableFuture<Written> replace(Value next, Duration timeout) {
-            return store.commit(List.of(new Action(key, this, true, next, null)), timeout);
+            return store.commit(List.of(new Action(key, this, true, next)), timeout);
         }
     }
 }

@@ -9,6 +9,11 @@ import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.gateway.store.Key;
+import dev.quorate.gateway.store.SdkStore;
+import dev.quorate.gateway.store.Store;
+import dev.quorate.gateway.store.Value;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +68,7 @@ final class RedisTransactionLimitsIT {
             commitsStateTheirExpiries(strict);
             if (tellsAbsences) {
                 aWatchSeesTheOtherGateway(strict, dividing, "forever", "absent");
+                aDelayedCreationDoesNotUndoADelete(new SdkStore(client, "web", "probe"), strict);
             } else {
                 assertThatThrownBy(() -> strict.watch("absent")).hasMessageContaining("needs a cluster of level 12");
                 strict.unwatch();
@@ -79,6 +85,19 @@ final class RedisTransactionLimitsIT {
             assertThat(strict.exists(keys(4))).isEqualTo(4);
             onlyTheSwitchAllows(5, large, strict, dividing);
         }
+    }
+
+    /** Alone and in a transaction. */
+    private static void aDelayedCreationDoesNotUndoADelete(Store store, Jedis redis) {
+        Key key = Key.of("web", "session");
+        Value value = new Value(new byte[] {'1'}, Value.NEVER);
+        Store.Read absent = store.read(key, Patience.LIMIT).join();
+        redis.set("session", "2");
+        redis.del("session");
+
+        assertThat(absent.replace(value, Patience.LIMIT).join()).isEqualTo(Store.Decided.CONFLICT);
+        assertThat(store.commit(List.of(new Store.Action(key, absent, true, value)), Patience.LIMIT).join()).isEqualTo(Store.Decided.CONFLICT);
+        assertThat(redis.exists("session")).isFalse();
     }
 
     /** The bucket's default TTL does not apply. */

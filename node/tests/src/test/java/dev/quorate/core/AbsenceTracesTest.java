@@ -14,7 +14,16 @@ import static dev.quorate.core.TransactionWorld.onlyIf;
 import static dev.quorate.core.TransactionWorld.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.Absence;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerRequest;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.ring.Feature;
@@ -102,6 +111,52 @@ class AbsenceTracesTest {
     }
 
     @Test
+    void aDelayedCreationDoesNotUndoADelete() {
+        Runnable deliver = parkForwardsOf(D);
+        var delayed = create(world, D, creation(absenceAt(E).version(), "late", 1));
+        comeAndGo();
+        deliver.run();
+
+        assertThat(failureOf(world.afterAMoment(delayed)).kind()).isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+        assertThat(world.get("u")).isEqualTo("-");
+    }
+
+    @Test
+    void theRetryOfADelayedCreationTakesItsPlace() {
+        long since = absenceAt(E).version();
+        Runnable deliver = parkForwardsOf(D);
+        ClientCalls.begun(create(world, D, creation(since, "late", 1)));
+
+        answerOf(create(world, E, creation(since, "late", 2)));
+        assertThat(world.get("u")).isEqualTo("new");
+        world.write(delete("u"));
+        world.nodes.restart(A);
+        deliver.run();
+        assertThat(world.get("u")).isEqualTo("-");
+    }
+
+    @Test
+    void theRetryOfAnAppliedCreationDoesNotUndoADelete() {
+        long since = absenceAt(E).version();
+        answerOf(create(world, D, creation(since, "once", 1)));
+        world.write(delete("u"));
+        world.nodes.restart(A);
+
+        assertThat(failureOf(create(world, E, creation(since, "once", 2))).kind())
+                .isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+        assertThat(world.get("u")).isEqualTo("-");
+    }
+
+    @Test
+    void aPutNeedsAPossibleVersionAndIfAbsent() {
+        ClientWrite unconditional = Objects.requireNonNull(put("u", "1").write()).withAbsentSince(1);
+
+        assertThat(failureOf(create(world, D, unconditional)).toString()).contains("it needs if_absent");
+        assertThat(failureOf(create(world, D, creation(-1, "id", 1))).toString())
+                .contains("no absence has the version 18446744073709551615");
+    }
+
+    @Test
     void aLowerLevelHasNone() {
         TransactionWorld former = new TransactionWorld(Feature.ABSENCES.level() - 1);
 
@@ -110,6 +165,23 @@ class AbsenceTracesTest {
         assertThat(failureOf(former.commit(D, "t", onlyIf(KeyCondition.ofAbsence(1), put("u", "1"))))
                         .kind())
                 .isEqualTo(Failure.Kind.NOT_BUILT);
+        assertThat(failureOf(create(former, D, creation(1, "id", 1))).kind()).isEqualTo(Failure.Kind.NOT_BUILT);
+    }
+
+    private static ClientWrite creation(long absentSince, String id, int attempt) {
+        OptionalInt none = OptionalInt.empty();
+        return new ClientWrite("", Bytes.utf8("u"), Bytes.utf8("new"), Bytes.EMPTY, Consistency.DEFAULT, none, none, false, true, Bytes.utf8(id), attempt, null)
+                .withAbsentSince(absentSince);
+    }
+
+    private static CompletableFuture<Result<ClientAnswer>> create(TransactionWorld in, int node, ClientWrite put) {
+        return in.afterAMoment(in.nodes.router(node).write(put, ConsensusWorld.TIMEOUT).toCompletableFuture());
+    }
+
+    private Runnable parkForwardsOf(int node) {
+        return world.nodes.park(message -> message.isRequest()
+                && message.from().number() == node
+                && message.request() instanceof PeerRequest.ForwardWrite);
     }
 
     private void comeAndGo() {
@@ -151,5 +223,7 @@ class AbsenceTracesTest {
         var write = world.commit(D, "t" + requests++, onlyIf(lasts, put("u", "2")));
         assertThat(failureOf(check).details()).containsEntry("failed", "if_absent_since:0");
         assertThat(failureOf(write).details()).containsEntry("failed", "if_absent_since:0");
+        var put = create(world, D, creation(earlier.version(), "p" + requests++, 1));
+        assertThat(failureOf(put).details()).containsEntry("condition", "if_absent_since");
     }
 }

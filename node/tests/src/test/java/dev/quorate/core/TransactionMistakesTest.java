@@ -122,6 +122,8 @@ class TransactionMistakesTest {
         M14_ONE_KEY_FILLS_THE_LOOP(() -> new TransactionQueueTest().aBusyKeyHoldsUpNoOtherTransaction()),
         M14_KEYS_COUNT_FOR_EVER(() -> new TransactionQueueTest().keysWhoseOwnerNeverAnswersStopCounting()),
         P15_ANY_ABSENCE_MEETS_THE_CONDITION(() -> new AbsenceTracesTest().aKeyThatCameAndWentHasAnotherAbsence()),
+        P15_A_PUT_TAKES_ANY_ABSENCE(() -> new AbsenceTracesTest().aDelayedCreationDoesNotUndoADelete()),
+        P15_A_RETRY_CANNOT_CREATE(() -> new AbsenceTracesTest().theRetryOfADelayedCreationTakesItsPlace()),
         P15_AN_ABSENCE_IGNORES_THE_FLOOR(() -> new AbsenceTracesTest().aCollectedTombstoneHidesNoWrite()),
         P15_A_LOWER_VERSION_IS_OLDER(() -> new AbsenceTracesTest().soHasOneThatWasWrittenInAnOldTerm()),
         STEPS_ARE_NOT_HEDGED(() -> new TransactionTracesTest().aTransactionGoesAroundAFrozenOwner()),

@@ -8,7 +8,7 @@ public enum CallKind {
     READ,
     /** A page of a scan or a feed, which takes long at a healthy node too. */
     LONG_READ,
-    /** A linearizable write whose context names a version. That version never returns, so at most one attempt is applied. */
+    /** A linearizable write that names the version of a value or an absence. That version never returns, so at most one attempt is applied. */
     CONDITIONAL,
     /** A conditional write of a lease, which reads its key after an unknown outcome and has no time to lose. */
     LEASE,

@@ -354,6 +354,16 @@ class LateNodeTest implements Closeable {
     }
 
     @Test
+    void soIsACreationThatNamesItsAbsence() {
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        var created = sentToSickNode(1, () -> bucket.putIfAbsentSinceAsync("k".getBytes(UTF_8), "v", new Absence(7, 0), WriteOptions.DEFAULT));
+
+        assertThat(created.join().report().coordinator()).isEqualTo(fit.id);
+        assertThat(fit.received).singleElement().matches(hedge -> hedge.ifAbsent() && hedge.attempt() == 2);
+        assertThat(fit.operations).singleElement().matches(hedge -> hedge.getPut().getOptions().getIfAbsentSince() == 7);
+    }
+
+    @Test
     void aLeaseIsRenewedAlthoughItsFirstOwnerHasFrozen() {
         cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
         sick.reaction = request -> request.ifAbsent() ? new Reaction.Serve() : new Reaction.Silence();

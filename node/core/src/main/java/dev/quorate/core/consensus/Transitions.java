@@ -93,9 +93,10 @@ final class Transitions {
     Result<RegisterState> write(RegisterOperation.WriteValue write, RegisterState state, long version, long nowMillis) {
         WriteCommand command = write.command();
         long expected = expectedVersion(command);
-        // A version never returns, so this proves that no earlier attempt was applied. An absence can return.
+        // A version never returns, so each of these proves that no earlier attempt was applied. A mere absence can.
         boolean namesPresentValue = state.isPresent() && expected == state.version();
-        if (write.inDoubt() && !namesPresentValue) {
+        boolean namesAbsence = command.absentSince() != 0 && isAbsentSince(command.key(), state, command.absentSince());
+        if (write.inDoubt() && !namesPresentValue && !namesAbsence) {
             return write.writer() != RegisterState.NO_WRITER && write.writer() == state.writer()
                     ? confirmed(state, command, nowMillis)
                     : Result.failed(Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
@@ -105,10 +106,11 @@ final class Transitions {
                                     "this is a retry, and " + local.node().self()
                                             + " cannot tell what became of the earlier attempt"));
         }
+        if (command.absentSince() != 0 && !namesAbsence) {
+            return unmet("if_absent_since", state);
+        }
         if (expected != ANY_VERSION && expected != state.presentVersion()) {
-            return Result.failed(Failure.of(Failure.Kind.PRECONDITION_FAILED)
-                    .with("condition", command.ifAbsent() ? "if_absent" : "if_current")
-                    .with("version", state.presentVersion()));
+            return unmet(command.ifAbsent() ? "if_absent" : "if_current", state);
         }
         long expiry = expiryOf(command, nowMillis);
         if (command.mutation() instanceof Mutation.Increment increment) {
@@ -226,8 +228,7 @@ final class Transitions {
     /** Whether the version and the value meet the condition of a transaction. A value that cannot be read is neither equal nor different. */
     Result<Boolean> meets(Key key, KeyCondition condition, RegisterState state) {
         boolean allowed = condition.allowsVersion(state.presentVersion())
-                && (condition.absentSince() == 0
-                        || absenceOf(key, state, local.node().asOf()).continues(condition.absentSince()));
+                && (condition.absentSince() == 0 || isAbsentSince(key, state, condition.absentSince()));
         if (!allowed || condition.value() == null) {
             return Result.of(allowed);
         }
@@ -235,6 +236,10 @@ final class Transitions {
         return plain == null
                 ? Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("cause", ValueCompression.UNREADABLE))
                 : Result.of(plain.equals(condition.value()));
+    }
+
+    private boolean isAbsentSince(Key key, RegisterState state, long version) {
+        return !state.isPresent() && absenceOf(key, state, local.node().asOf()).continues(version);
     }
 
     /**
@@ -281,6 +286,12 @@ final class Transitions {
         local.hybridClock().observe(before.hybridTime());
         return new RegisterState(
                 kind, value, expiryMillis, local.hybridClock().next(), version, writer, before.lineage());
+    }
+
+    private static Result<RegisterState> unmet(String condition, RegisterState state) {
+        return Result.failed(Failure.of(Failure.Kind.PRECONDITION_FAILED)
+                .with("condition", condition)
+                .with("version", state.presentVersion()));
     }
 
     private static Result<RegisterState> invalid(String field, String cause) {

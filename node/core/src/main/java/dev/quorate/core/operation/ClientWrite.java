@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param callAgeMillis since the call's first attempt that may have been applied was sent; 0 if the client gave none
  * @param backfill whether the put needs an absent key, and loses against every concurrent write
  * @param tombstoneValue what a delete leaves for clients that merge; empty for nothing
+ * @param absentSince with {@code ifAbsent}, the version of an {@link Absence} that must have lasted; 0 for none
  */
 public record ClientWrite(
         String bucket,
@@ -44,11 +45,12 @@ public record ClientWrite(
         @Nullable AttemptWindow window,
         int callAgeMillis,
         boolean backfill,
-        Bytes tombstoneValue) {
+        Bytes tombstoneValue,
+        long absentSince) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
 
-    /** Without a call age or a value of the tombstone, and no backfill. */
+    /** Without a call age, a value of the tombstone or an absence, and no backfill. */
     public ClientWrite(
             String bucket,
             Bytes key,
@@ -89,7 +91,8 @@ public record ClientWrite(
                 window,
                 0,
                 false,
-                Bytes.EMPTY);
+                Bytes.EMPTY,
+                0);
     }
 
     /** Without a window. */
@@ -222,7 +225,8 @@ public record ClientWrite(
                 window,
                 callAgeMillis,
                 backfill,
-                tombstoneValue);
+                tombstoneValue,
+                absentSince);
     }
 
     /** The same key and options, with a mutation in place of the value. */
@@ -248,7 +252,8 @@ public record ClientWrite(
                 window,
                 callAgeMillis,
                 backfill,
-                tombstoneValue);
+                tombstoneValue,
+                absentSince);
     }
 
     public ClientWrite within(@Nullable AttemptWindow times) {
@@ -273,22 +278,27 @@ public record ClientWrite(
                 times,
                 callAgeMillis,
                 backfill,
-                tombstoneValue);
+                tombstoneValue,
+                absentSince);
     }
 
     public ClientWrite withCallAge(int millis) {
-        return with(millis, backfill, tombstoneValue);
+        return with(millis, backfill, tombstoneValue, absentSince);
     }
 
     public ClientWrite asBackfill() {
-        return with(callAgeMillis, true, tombstoneValue);
+        return with(callAgeMillis, true, tombstoneValue, absentSince);
     }
 
     public ClientWrite withTombstoneValue(Bytes left) {
-        return with(callAgeMillis, backfill, left);
+        return with(callAgeMillis, backfill, left, absentSince);
     }
 
-    private ClientWrite with(int ageMillis, boolean isBackfill, Bytes left) {
+    public ClientWrite withAbsentSince(long version) {
+        return with(callAgeMillis, backfill, tombstoneValue, version);
+    }
+
+    private ClientWrite with(int ageMillis, boolean isBackfill, Bytes left, long since) {
         return new ClientWrite(
                 bucket,
                 key,
@@ -310,7 +320,8 @@ public record ClientWrite(
                 window,
                 ageMillis,
                 isBackfill,
-                left);
+                left,
+                since);
     }
 
     /** The size of the value or mutation. */

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param window null unless the client gave one, and the bucket has the type latest or set
  * @param callAgeMillis since the call's first attempt that may have been applied was sent; 0 for a first attempt, below level 12, and if it is not known
  * @param backfill whether the put needs an absent key, and loses against every concurrent write; it is then strict, with a majority as W
+ * @param absentSince with {@code ifAbsent}, the version of an {@link Absence} that must have lasted; 0 for none
  */
 public record WriteCommand(
         Key key,
@@ -52,8 +53,9 @@ public record WriteCommand(
         @Nullable Consistency level,
         @Nullable AttemptWindow window,
         int callAgeMillis,
-        boolean backfill) {
-    /** Without a call age, and no backfill. */
+        boolean backfill,
+        long absentSince) {
+    /** Without a call age or an absence, and no backfill. */
     public WriteCommand(
             Key key,
             Sibling.Content kind,
@@ -99,7 +101,8 @@ public record WriteCommand(
                 level,
                 window,
                 0,
-                false);
+                false,
+                0);
     }
 
     public WriteCommand withW(int required) {
@@ -147,7 +150,8 @@ public record WriteCommand(
                 level,
                 window,
                 ageMillis,
-                backfill);
+                backfill,
+                absentSince);
     }
 
     /** The size of the value or mutation. */
@@ -155,9 +159,9 @@ public record WriteCommand(
         return mutation == null ? value.length() : mutation.bytes();
     }
 
-    /** For a linearizable key: whether the write takes effect only on one version. A version never returns, so no two attempts of it can. */
+    /** For a linearizable key: whether the write takes effect only on one version of a value or an absence. That never returns, so no two attempts of it can. */
     public boolean namesVersion() {
-        return !ifAbsent && seen != null && (ifCurrent || !carried) && RegisterState.versionIn(seen) > 0;
+        return ifAbsent ? absentSince != 0 : seen != null && (ifCurrent || !carried) && RegisterState.versionIn(seen) > 0;
     }
 
     public boolean isConditional() {

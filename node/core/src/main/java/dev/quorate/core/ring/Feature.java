@@ -38,7 +38,7 @@ public enum Feature {
     CONFIRMED_ARRIVALS(12),
     /** A comparison with a linked cluster counts a record as present only if W owners have it. */
     COMPARISONS_BY_QUORUM(12),
-    /** A read tells one absence of a linearizable key from the next, and a transaction may demand that one has lasted. */
+    /** A read tells one absence of a linearizable key from the next, and a write may demand that one has lasted. */
     ABSENCES(12),
     /** The tombstone of a delete of siblings may have a value. */
     TOMBSTONE_VALUES(12),

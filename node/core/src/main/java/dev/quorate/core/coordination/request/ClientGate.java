@@ -8,6 +8,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Absence;
 import dev.quorate.core.operation.AttemptWindow;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
@@ -201,6 +202,9 @@ public final class ClientGate {
         if (write.ifCurrent() && (seen == null || write.ifAbsent())) {
             throw invalid("if_current", "it needs the context of a read, and cannot be combined with if_absent");
         }
+        if (write.absentSince() != 0) {
+            checkAbsence(write);
+        }
         Mode usual = write.backfill() ? Mode.STRICT : bucket.writeMode();
         Mode mode = write.mode() == null ? usual : write.mode();
         if (write.backfill()) {
@@ -240,7 +244,8 @@ public final class ClientGate {
                 write.w().isEmpty() ? write.consistency() : null,
                 window(write, bucket),
                 callAgeMillis(write),
-                write.backfill());
+                write.backfill(),
+                write.absentSince());
     }
 
     /** No delete is refused for it. Without it, readers still learn the time of the delete (rules.md A26). */
@@ -253,14 +258,28 @@ public final class ClientGate {
     }
 
     /** Only the answers of a majority show that the key is absent (rules.md T6). */
-    private void checkBackfill(boolean strictMajority) throws RefusedException {
-        if (!local.node().ring().state().allows(Feature.BACKFILLS)) {
+    private void checkLevel(Feature feature, String subject) throws RefusedException {
+        if (!local.node().ring().state().allows(feature)) {
             throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
                     .with(
                             "cause",
-                            "A backfill needs level " + Feature.BACKFILLS.level()
+                            subject + " needs level " + feature.level()
                                     + ". Nothing was written: upgrade all nodes, and run 'kvctl cluster upgrade'"));
         }
+    }
+
+    private void checkAbsence(ClientWrite write) throws RefusedException {
+        checkLevel(Feature.ABSENCES, "if_absent_since");
+        if (write.absentSince() < 0) {
+            throw invalid("if_absent_since", Absence.unknownVersion(write.absentSince()));
+        }
+        if (!write.ifAbsent()) {
+            throw invalid("if_absent_since", "it needs if_absent: set both");
+        }
+    }
+
+    private void checkBackfill(boolean strictMajority) throws RefusedException {
+        checkLevel(Feature.BACKFILLS, "A backfill");
         if (!strictMajority) {
             throw invalid("backfill", "it needs a majority of all owners as w, and the mode strict");
         }

@@ -31,6 +31,9 @@ public final class TypeChecks {
         if (conditional && type != BucketType.SIBLINGS && type != BucketType.LINEARIZABLE) {
             throw wrongType(bucket, "a condition", "linearizable");
         }
+        if (write.absentSince() != 0 && type != BucketType.LINEARIZABLE) {
+            throw wrongType(bucket, "if_absent_since", "linearizable");
+        }
         Mutation mutation = write.mutation();
         Bytes value = write.value();
         if (write.backfill() && type != BucketType.LATEST && type != BucketType.COUNTER) {

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.kv;
 
 import com.google.protobuf.Timestamp;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.operation.Absence;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.ActionResult;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
@@ -79,10 +80,7 @@ final class TransactionCodec {
                     "if_present", "it is set to false: leave it out, or ask for an absent key with if_version 0");
         }
         if (action.hasIfAbsentSince() && action.getIfAbsentSince() <= 0) {
-            return StatusMapping.invalidField(
-                    "if_absent_since",
-                    "no absence has the version " + Long.toUnsignedString(action.getIfAbsentSince())
-                            + ": take it from the answer to a read of the absent key");
+            return StatusMapping.invalidField("if_absent_since", Absence.unknownVersion(action.getIfAbsentSince()));
         }
         if (action.hasDelete() && !action.getDelete()) {
             return StatusMapping.invalidField("delete", "it is set to false: leave it out to only check the key");

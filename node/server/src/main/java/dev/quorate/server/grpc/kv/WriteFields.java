@@ -55,6 +55,7 @@ final class WriteFields extends KeyRequest {
     private @Nullable AttemptWindow window;
     private int callAgeMillis;
     private boolean backfill;
+    private long absentSince;
 
     WriteFields(KeyCall kind) {
         this.kind = kind;
@@ -159,6 +160,7 @@ final class WriteFields extends KeyRequest {
                 case WriteOptions.WINDOW_FIELD_NUMBER | DELIMITED -> mergeWindow(in);
                 case WriteOptions.CALL_AGE_MILLIS_FIELD_NUMBER | VARINT -> callAgeMillis = in.int32();
                 case WriteOptions.BACKFILL_FIELD_NUMBER | VARINT -> backfill = in.bool();
+                case WriteOptions.IF_ABSENT_SINCE_FIELD_NUMBER | VARINT -> absentSince = in.int64();
                 default -> in.skip();
             }
         }
@@ -230,7 +232,8 @@ final class WriteFields extends KeyRequest {
                 window,
                 callAgeMillis < 0 ? Integer.MAX_VALUE : callAgeMillis,
                 backfill,
-                kind == KeyCall.DELETE ? value : Bytes.EMPTY));
+                kind == KeyCall.DELETE ? value : Bytes.EMPTY,
+                absentSince));
     }
 
     private @Nullable Mutation mutation() {

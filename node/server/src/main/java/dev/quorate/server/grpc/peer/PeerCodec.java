@@ -491,6 +491,7 @@ final class PeerCodec {
                 .setAttempt(command.attempt())
                 .setCallAgeMillis(command.callAgeMillis())
                 .setBackfill(command.backfill())
+                .setIfAbsentSince(command.absentSince())
                 .setSloppy(command.mode() == Mode.SLOPPY)
                 .setLevel(QuorumLevelCodec.message(command.level()))
                 .setLocalQuorum(command.localQuorum())
@@ -544,7 +545,8 @@ final class PeerCodec {
                 QuorumLevelCodec.level(message.getLevel()),
                 message.hasUntilMillis() ? window(message) : null,
                 notNegative(message.getCallAgeMillis()),
-                message.getBackfill());
+                message.getBackfill(),
+                message.getIfAbsentSince());
     }
 
     private static AttemptWindow window(ForwardWrite message) {

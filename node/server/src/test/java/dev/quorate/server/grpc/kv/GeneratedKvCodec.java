@@ -216,7 +216,8 @@ final class GeneratedKvCodec {
                         : null,
                 options.getCallAgeMillis() < 0 ? Integer.MAX_VALUE : options.getCallAgeMillis(),
                 options.getBackfill(),
-                Bytes.EMPTY));
+                Bytes.EMPTY,
+                options.getIfAbsentSince()));
     }
 
     private static @Nullable FixedExpiry fixedExpiry(WriteOptions options) {

@@ -98,7 +98,8 @@ class KvCodecLawTest {
                             anyBytes(random),
                             random.nextInt(4),
                             anyMode(random))
-                    .withCallAge(random.nextInt(3));
+                    .withCallAge(random.nextInt(3))
+.withAbsentSince(random.nextBoolean() ? 0 : random.nextLong());
             if (random.nextBoolean()) {
                 expected = expected.asBackfill();
             }
@@ -110,6 +111,7 @@ class KvCodecLawTest {
                     .setAttempt(expected.attempt())
                     .setCallAgeMillis(expected.callAgeMillis())
                     .setBackfill(expected.backfill())
+.setIfAbsentSince(expected.absentSince())
                     .setModeValue(number(expected.mode()));
             expected.w().ifPresent(options::setW);
             expected.pw().ifPresent(options::setPw);

@@ -442,7 +442,8 @@ class PeerCodecLawTest {
                                         ? null
                                         : new AttemptWindow(random.nextInt(1000), 1000 + random.nextInt(1000)),
                                 random.nextInt(3),
-                                random.nextBoolean()),
+                                random.nextBoolean(),
+                                random.nextBoolean() ? 0 : random.nextLong()),
                         random.nextInt(100));
             }
         };

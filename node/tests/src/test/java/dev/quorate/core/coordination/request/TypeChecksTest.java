@@ -38,6 +38,7 @@ final class TypeChecksTest {
         ClientWrite ifAbsent = write(Bytes.utf8("17"), true, Consistency.DEFAULT, null);
 
         assertThat(serving(ifAbsent)).containsExactly("siblings", "linearizable");
+        assertThat(serving(ifAbsent.withAbsentSince(1))).containsExactly("linearizable");
         assertThat(serving(ifAbsent.with(new Mutation.Increment(1)))).isEmpty();
     }
 
