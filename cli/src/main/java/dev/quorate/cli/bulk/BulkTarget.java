@@ -18,7 +18,8 @@ public final class BulkTarget {
             BulkBucket bucket,
             OtherValues policy,
             CopyWrites.LongLife longLife,
-            boolean permanent) {
+            boolean permanent,
+boolean allowsOversize) {
         this.cluster = cluster;
         this.bucket = bucket;
         this.policy = policy;
@@ -26,7 +27,8 @@ public final class BulkTarget {
                 bucket,
                 longLife,
                 permanent,
-                needsBackfills(bucket.type(), policy) && Levels.allowBackfills(cluster.topology()));
+                needsBackfills(bucket.type(), policy) && Levels.allowBackfills(cluster.topology()),
+allowsOversize && Levels.allowOversizeCopies(cluster.topology()));
         this.comparison = new Comparison(
                 bucket.type() == TypeName.linearizable ? 1 : 1000,
                 policy == OtherValues.KEEP && !permanent && bucket.expiresByDefault());
@@ -50,17 +52,18 @@ public final class BulkTarget {
                 bucket,
                 OtherValues.MIRROR,
                 refuses ? CopyWrites.LongLife.REFUSED : CopyWrites.LongLife.CUT,
+                false,
                 false);
     }
 
     /** {@link OtherValues#FILL} brings deleted keys back as they were, so it gives no value the default TTL. */
     public static BulkTarget ofCopy(TimedTopology cluster, BulkBucket bucket, OtherValues policy) {
-        return new BulkTarget(cluster, bucket, policy, CopyWrites.LongLife.REFUSED, policy == OtherValues.FILL);
+        return new BulkTarget(cluster, bucket, policy, CopyWrites.LongLife.REFUSED, policy == OtherValues.FILL, true);
     }
 
     /** The caller has checked that all values fit the bucket's longest life. */
     public static BulkTarget ofRestore(TimedTopology cluster, BulkBucket bucket, OtherValues policy) {
-        return new BulkTarget(cluster, bucket, policy, CopyWrites.LongLife.CUT, true);
+        return new BulkTarget(cluster, bucket, policy, CopyWrites.LongLife.CUT, true, true);
     }
 
     BulkBucket bucket() {

@@ -18,14 +18,19 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The writes that give a key the values of its row, in a bucket of one type.
  *
  * @param permanent whether a value without an expiry stays without one; otherwise it gets the bucket's default TTL
  * @param backfills whether puts lose against all concurrent writes, and are refused if the key has a value (rules.md T6)
+ * @param allowsOversize whether the rows are keys that a cluster has held, which concurrent writes may have taken beyond the limits of siblings and sets
  */
-record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boolean backfills) {
+record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boolean backfills, boolean allowsOversize) {
+    /** Of each list in the change of a set. */
+    private static final int MAX_ITEMS = 1000;
 
     /** What nodes do with a value that would exceed the bucket's longest life. */
     enum LongLife {
@@ -99,13 +104,14 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
                     .add(item);
         }
         List<Write> writes = new ArrayList<>();
-        for (List<Sibling> items : groups.values()) {
+        int removedByAdds = 0;
+        // A set that must keep the limits is not divided, so that the nodes refuse a larger one whole.
+        int partSize = allowsOversize ? MAX_ITEMS : wanted.size();
+        for (List<Sibling> items : groups.values().stream().flatMap(group -> inParts(group, partSize)).toList()) {
             Sibling last = Collections.max(items, Comparator.comparingLong(Comparison::endMillis));
-            // Any of the writes may come first, so each makes room by removing the items that the row lacks.
             UpdateSetRequest.Builder update = UpdateSetRequest.newBuilder()
                     .setBucket(bucket.name())
                     .setKey(key)
-                    .addAllRemove(others)
                     .setOptions(options(last, false));
             for (Sibling item : items) {
                 update.addAdd(item.getValue());
@@ -118,13 +124,32 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
                     update.addRemove(item.getValue());
                 }
             }
-            writes.add(Write.newBuilder().setUpdateSet(update).build());
+            // Any of the writes may come first, so each makes room by removing the items that the row lacks.
+            int room = Math.min(others.size(), Math.max(0, MAX_ITEMS - update.getRemoveCount()));
+            removedByAdds = Math.max(removedByAdds, room);
+            writes.add(Write.newBuilder().setUpdateSet(update.addAllRemove(others.subList(0, room))).build());
         }
+        inParts(others.subList(removedByAdds, others.size()), MAX_ITEMS).forEach(items -> writes.add(removal(key, items)));
         return writes;
     }
 
+    private Write removal(ByteString key, List<ByteString> items) {
+        return Write.newBuilder()
+                .setUpdateSet(UpdateSetRequest.newBuilder()
+                        .setBucket(bucket.name())
+                        .setKey(key)
+                        .addAllRemove(items)
+                        .setOptions(bucket.writeOptions()))
+                .build();
+    }
+
+    private static <T> Stream<List<T>> inParts(List<T> items, int size) {
+        return IntStream.iterate(0, from -> from < items.size(), from -> from + size)
+                .mapToObj(from -> items.subList(from, Math.min(from + size, items.size())));
+    }
+
     private WriteOptions.Builder options(Sibling value, boolean shortens) {
-        WriteOptions.Builder options = bucket.writeOptions().toBuilder();
+        WriteOptions.Builder options = bucket.writeOptions().toBuilder().setAllowOversize(allowsOversize);
         if (!value.hasExpireTime()) {
             return permanent ? options.setKeptExpiry(KeptExpiry.getDefaultInstance()) : options;
         }

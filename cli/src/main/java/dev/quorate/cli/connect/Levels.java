@@ -36,6 +36,9 @@ public final class Levels {
     /** The level of {@code Feature.BACKFILLS}. */
     private static final int BACKFILLS = 12;
 
+    /** The level of {@code Feature.OVERSIZE_COPIES}. */
+    private static final int OVERSIZE_COPIES = 12;
+
     /** The level of {@code Feature.COUNTER_BASES}. */
     private static final int COUNTER_BASES = 12;
 
@@ -98,6 +101,10 @@ public final class Levels {
 
     public static boolean allowBackfills(Topology topology) {
         return topology.getLevel() >= BACKFILLS;
+    }
+
+    public static boolean allowOversizeCopies(Topology topology) {
+        return topology.getLevel() >= OVERSIZE_COPIES;
     }
 
     /** Whether two puts of a counter add up unless one has seen the other. */

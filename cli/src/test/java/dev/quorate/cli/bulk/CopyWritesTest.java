@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The writes for values that replace others. The original has a minute and 250 ms left. */
@@ -64,9 +65,21 @@ class CopyWritesTest {
                 .containsExactly("gone", "shorter");
     }
 
+    @Test
+    void anOversizeSetIsWrittenAndRemovedInListsThatNodesTake() {
+        List<Sibling> wanted = IntStream.range(0, 1001).mapToObj(n -> item("new" + n, 50)).toList();
+        List<Sibling> held = IntStream.range(0, 2001).mapToObj(n -> item("old" + n, 50)).toList();
+
+        List<UpdateSetRequest> updates = updates(wanted, held);
+
+        assertThat(updates).extracting(UpdateSetRequest::getAddCount).containsExactly(1000, 1, 0, 0);
+        assertThat(updates).allMatch(update -> update.getRemoveCount() <= 1000);
+        assertThat(updates.stream().flatMap(update -> update.getRemoveList().stream()).distinct()).hasSize(2001);
+    }
+
     private static List<UpdateSetRequest> updates(List<Sibling> items, List<Sibling> present) {
         GetResponse held = GetResponse.newBuilder().addAllSiblings(present).build();
-        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false, false)
+        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false, false, true)
                 .of(WORD, Comparison.living(items, NOW), held).stream()
                         .map(write -> write.getUpdateSet())
                         .toList();
@@ -88,7 +101,7 @@ class CopyWritesTest {
     private static WriteOptions replacing(Sibling present) {
         GetResponse held =
                 GetResponse.newBuilder().addSiblings(present).setContext(WORD).build();
-        return new CopyWrites(bucket(TypeName.linearizable), CopyWrites.LongLife.REFUSED, false, false)
+        return new CopyWrites(bucket(TypeName.linearizable), CopyWrites.LongLife.REFUSED, false, false, true)
                 .of(WORD, Map.of(WORD, ORIGINAL), held)
                 .get(0)
                 .getPut()

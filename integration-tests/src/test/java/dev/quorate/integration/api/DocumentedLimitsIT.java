@@ -40,6 +40,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -148,6 +150,36 @@ final class DocumentedLimitsIT {
         assertThat(wireReason(() -> kv().updateSet(
                                 add("one", List.of(padded(0, RECORD_BYTES - 2))).build())))
                 .isEqualTo("VALUE_TOO_LARGE");
+    }
+
+    /** Concurrent writes can make such keys. */
+    @Test
+    void keysBeyondTheseLimitsAreRestoredAndCopiedWhole() {
+        cluster.createBucket("crowds", "--type=set");
+        cluster.createBucket("rivals", "--blind-writes=sibling");
+        WriteOptions oversize = WriteOptions.newBuilder().setAllowOversize(true).build();
+        for (int part = 0; part < 3; part++) {
+            List<ByteString> items = IntStream.range(800 * part, 800 * part + 800).mapToObj(item -> padded(item, 400)).toList();
+            kv().updateSet(add("k", items).setBucket("crowds").setOptions(oversize).build());
+        }
+        for (int sibling = 0; sibling < 70; sibling++) {
+            kv().put(put("rivals", text("k"), padded(sibling, 10_000)).setOptions(oversize).build());
+        }
+
+        Map.of("crowds", 2400, "rivals", 70).forEach((bucket, values) -> {
+            String backup = folder.resolve(bucket).toString();
+            assertSucceeds("backup", "create", backup, "--bucket", bucket);
+            assertSucceeds("backup", "restore", backup, "--bucket", bucket, "--as", bucket + "-restored");
+            assertSucceeds("bucket", "copy", bucket, bucket + "-copied");
+            for (String target : List.of(bucket + "-restored", bucket + "-copied")) {
+                assertThat(get(kv(), target, text("k")).getSiblingsCount()).isEqualTo(values);
+            }
+        });
+    }
+
+    private static void assertSucceeds(String... arguments) {
+        var ended = cluster.kvctl(arguments);
+        assertThat(ended.exitCode()).as(ended.said()).isZero();
     }
 
     @Test

@@ -42,6 +42,8 @@ class LargeAnswerTest {
         }
         Result<ClientAnswer> fifth = put(owners.get(0), "v4", VALUE, Bytes.EMPTY);
         assertThat(fifth.<Failure.Kind>match(answer -> null, Failure::kind)).isEqualTo(Failure.Kind.TOO_MANY_SIBLINGS);
+        ClientWrite copy = writtenByOne("v4", VALUE, Bytes.EMPTY).allowingOversize();
+        assertThat(write(owners.get(0), copy)).isEqualTo(fifth);
 
         ClientAnswer read = read(owners.get(0));
         assertThat(bytes(read)).isLessThan(ACCEPTED);

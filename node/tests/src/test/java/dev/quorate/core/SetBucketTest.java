@@ -12,6 +12,8 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -118,6 +120,28 @@ class SetBucketTest {
         world.add(world.a, "x");
         world.remove(world.a, "y");
         assertThat(world.values()).hasSize(1001);
+    }
+
+    @Test
+    void theCopyOfSuchASetIsAcceptedFromLevel12() {
+        List<String> items = IntStream.range(0, 1000).mapToObj(Integer::toString).toList();
+        MergingWorld former = new MergingWorld(BucketType.SET, Feature.OVERSIZE_COPIES.level() - 1);
+        ClientWrite rest = world.updating(List.of("x", "y"), List.of(), null).allowingOversize();
+        world.wrote(world.a, world.updating(items, List.of(), null));
+        former.wrote(former.a, former.updating(items, List.of(), null));
+
+        world.wrote(world.d, rest);
+
+        assertThat(world.values()).hasSize(1002);
+        assertThat(former.refused(former.d, rest).kind()).isEqualTo(Failure.Kind.TOO_MANY_SIBLINGS);
+    }
+
+    @Test
+    void aCopyMustFitIntoOneAnswer() {
+        List<String> items = IntStream.range(0, 420).mapToObj(number -> "x".repeat(10_000) + number).toList();
+
+        assertThat(world.refused(world.a, world.updating(items, List.of(), null).allowingOversize()).kind())
+                .isEqualTo(Failure.Kind.TOO_MANY_SIBLINGS);
     }
 
     @Test

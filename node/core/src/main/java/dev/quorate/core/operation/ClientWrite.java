@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param backfill whether the put needs an absent key, and loses against every concurrent write
  * @param tombstoneValue what a delete leaves for clients that merge; empty for nothing
  * @param absentSince with {@code ifAbsent}, the version of an {@link Absence} that must have lasted; 0 for none
+ * @param allowsOversize whether only the size of an answer limits the key's siblings or items
  */
 public record ClientWrite(
         String bucket,
@@ -46,11 +47,12 @@ public record ClientWrite(
         int callAgeMillis,
         boolean backfill,
         Bytes tombstoneValue,
-        long absentSince) {
+        long absentSince,
+ boolean allowsOversize) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
 
-    /** Without a call age, a value of the tombstone or an absence, and no backfill. */
+    /** With none of the components after the window. */
     public ClientWrite(
             String bucket,
             Bytes key,
@@ -92,7 +94,8 @@ public record ClientWrite(
                 0,
                 false,
                 Bytes.EMPTY,
-                0);
+                0,
+                false);
     }
 
     /** Without a window. */
@@ -226,7 +229,8 @@ public record ClientWrite(
                 callAgeMillis,
                 backfill,
                 tombstoneValue,
-                absentSince);
+                absentSince,
+                allowsOversize);
     }
 
     /** The same key and options, with a mutation in place of the value. */
@@ -253,7 +257,8 @@ public record ClientWrite(
                 callAgeMillis,
                 backfill,
                 tombstoneValue,
-                absentSince);
+                absentSince,
+                allowsOversize);
     }
 
     public ClientWrite within(@Nullable AttemptWindow times) {
@@ -279,26 +284,31 @@ public record ClientWrite(
                 callAgeMillis,
                 backfill,
                 tombstoneValue,
-                absentSince);
+                absentSince,
+                allowsOversize);
     }
 
     public ClientWrite withCallAge(int millis) {
-        return with(millis, backfill, tombstoneValue, absentSince);
+        return with(millis, backfill, tombstoneValue, absentSince, allowsOversize);
     }
 
     public ClientWrite asBackfill() {
-        return with(callAgeMillis, true, tombstoneValue, absentSince);
+        return with(callAgeMillis, true, tombstoneValue, absentSince, allowsOversize);
     }
 
     public ClientWrite withTombstoneValue(Bytes left) {
-        return with(callAgeMillis, backfill, left, absentSince);
+        return with(callAgeMillis, backfill, left, absentSince, allowsOversize);
     }
 
     public ClientWrite withAbsentSince(long version) {
-        return with(callAgeMillis, backfill, tombstoneValue, version);
+        return with(callAgeMillis, backfill, tombstoneValue, version, allowsOversize);
     }
 
-    private ClientWrite with(int ageMillis, boolean isBackfill, Bytes left, long since) {
+    public ClientWrite allowingOversize() {
+        return with(callAgeMillis, backfill, tombstoneValue, absentSince, true);
+    }
+
+    private ClientWrite with(int ageMillis, boolean isBackfill, Bytes left, long since, boolean oversize) {
         return new ClientWrite(
                 bucket,
                 key,
@@ -321,7 +331,8 @@ public record ClientWrite(
                 ageMillis,
                 isBackfill,
                 left,
-                since);
+                since,
+oversize);
     }
 
     /** The size of the value or mutation. */

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param callAgeMillis since the call's first attempt that may have been applied was sent; 0 for a first attempt, below level 12, and if it is not known
  * @param backfill whether the put needs an absent key, and loses against every concurrent write; it is then strict, with a majority as W
  * @param absentSince with {@code ifAbsent}, the version of an {@link Absence} that must have lasted; 0 for none
+ * @param allowsOversize whether only the size of an answer limits the key's siblings or items
  */
 public record WriteCommand(
         Key key,
@@ -54,8 +55,9 @@ public record WriteCommand(
         @Nullable AttemptWindow window,
         int callAgeMillis,
         boolean backfill,
-        long absentSince) {
-    /** Without a call age or an absence, and no backfill. */
+        long absentSince,
+ boolean allowsOversize) {
+    /** With none of the components after the window. */
     public WriteCommand(
             Key key,
             Sibling.Content kind,
@@ -102,7 +104,8 @@ public record WriteCommand(
                 window,
                 0,
                 false,
-                0);
+                0,
+                false);
     }
 
     public WriteCommand withW(int required) {
@@ -151,7 +154,8 @@ public record WriteCommand(
                 window,
                 ageMillis,
                 backfill,
-                absentSince);
+                absentSince,
+allowsOversize);
     }
 
     /** The size of the value or mutation. */

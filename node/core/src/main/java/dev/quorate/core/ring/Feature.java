@@ -42,6 +42,8 @@ public enum Feature {
     ABSENCES(12),
     /** The tombstone of a delete of siblings may have a value. */
     TOMBSTONE_VALUES(12),
+    /** The copy of a key may exceed the limits of siblings and of sets, as concurrent writes can. */
+    OVERSIZE_COPIES(12),
     /** The users of a ring may take more than 100 KiB. */
     MANY_RIGHTS(12),
     /** The replicas of a linearizable bucket can be raised, with those of its indexes and of the records of its transactions. */

@@ -245,7 +245,8 @@ public final class ClientGate {
                 window(write, bucket),
                 callAgeMillis(write),
                 write.backfill(),
-                write.absentSince());
+                write.absentSince(),
+ write.allowsOversize() && local.node().ring().state().allows(Feature.OVERSIZE_COPIES));
     }
 
     /** No delete is refused for it. Without it, readers still learn the time of the delete (rules.md A26). */

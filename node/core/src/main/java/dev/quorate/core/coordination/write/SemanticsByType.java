@@ -28,7 +28,7 @@ final class SemanticsByType {
                 case SIBLINGS -> new SiblingWrites(local, mint, sizes, conditions, refusals);
                 case LATEST -> new LatestWrites(local, mint, windows);
                 case COUNTER -> new CounterWrites(local, mint);
-                case SET -> new SetWrites(local, mint, windows, offers);
+                case SET -> new SetWrites(local, mint, sizes, windows, offers);
                 // The owners vote on these writes, so they go to RegisterCoordinator.
                 case LINEARIZABLE -> null;
             };

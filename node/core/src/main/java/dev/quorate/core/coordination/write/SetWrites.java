@@ -36,17 +36,19 @@ final class SetWrites implements WriteSemantics {
     private final LocalReplica local;
     private final VersionRules versions;
     private final DotMint mint;
+    private final AnswerSize sizes;
     private final WindowCheck windows;
     private final OpenOffers offers;
     private final Metrics.Counter setsFull;
     private final Metrics.Counter marksDisplaced;
     private final Metrics.Counter repetitionsRefused;
 
-    SetWrites(LocalReplica local, DotMint mint, WindowCheck windows, OpenOffers offers) {
+    SetWrites(LocalReplica local, DotMint mint, AnswerSize sizes, WindowCheck windows, OpenOffers offers) {
         this.offers = offers;
         this.local = local;
         this.versions = local.versions();
         this.mint = mint;
+        this.sizes = sizes;
         this.windows = windows;
         Metrics metrics = local.node().metrics();
         this.setsFull = metrics.counter("set_adds_refused_total", "Adds refused: the set is full");
@@ -148,7 +150,8 @@ final class SetWrites implements WriteSemantics {
                 : droppableSeconds(held, local.lifetimes().droppableSeconds(held), outcome.beganMillis());
         int nowSeconds = local.nowSeconds();
         StoredRecord record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, droppable);
-        String excess = onlyRemoves(command) ? null : excessWithOffers(held, record);
+        boolean isExempt = onlyRemoves(command) || command.allowsOversize() && sizes.fits(record.object(), command.key());
+        String excess = isExempt ? null : excessWithOffers(held, record);
         if (excess != null && droppable < nowSeconds) {
             // Items whose expiry is not confirmed stay only while the set has room for them.
             record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, nowSeconds);

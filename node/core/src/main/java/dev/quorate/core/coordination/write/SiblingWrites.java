@@ -142,7 +142,8 @@ final class SiblingWrites implements WriteSemantics {
         // A merge may have brought more siblings together. A write that replaces some of them reduces their number, and
         // is accepted.
         boolean grows = staying == held.object().siblingCount();
-        if (grows && staying >= local.config().maxSiblings() && !resolvesOthers(held, effective, owners)) {
+        boolean isFull = staying >= local.config().maxSiblings() && !command.allowsOversize();
+        if (grows && isFull && !resolvesOthers(held, effective, owners)) {
             return refusals.tooManySiblings(staying, local.config().maxSiblings());
         }
         return staying == 0 ? null : refuseForSize(command, held, effective, owners);

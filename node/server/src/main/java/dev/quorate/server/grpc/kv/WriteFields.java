@@ -56,6 +56,7 @@ final class WriteFields extends KeyRequest {
     private int callAgeMillis;
     private boolean backfill;
     private long absentSince;
+    private boolean allowsOversize;
 
     WriteFields(KeyCall kind) {
         this.kind = kind;
@@ -161,6 +162,7 @@ final class WriteFields extends KeyRequest {
                 case WriteOptions.CALL_AGE_MILLIS_FIELD_NUMBER | VARINT -> callAgeMillis = in.int32();
                 case WriteOptions.BACKFILL_FIELD_NUMBER | VARINT -> backfill = in.bool();
                 case WriteOptions.IF_ABSENT_SINCE_FIELD_NUMBER | VARINT -> absentSince = in.int64();
+                case WriteOptions.ALLOW_OVERSIZE_FIELD_NUMBER | VARINT -> allowsOversize = in.bool();
                 default -> in.skip();
             }
         }
@@ -233,7 +235,8 @@ final class WriteFields extends KeyRequest {
                 callAgeMillis < 0 ? Integer.MAX_VALUE : callAgeMillis,
                 backfill,
                 kind == KeyCall.DELETE ? value : Bytes.EMPTY,
-                absentSince));
+                absentSince,
+allowsOversize));
     }
 
     private @Nullable Mutation mutation() {

@@ -492,6 +492,7 @@ final class PeerCodec {
                 .setCallAgeMillis(command.callAgeMillis())
                 .setBackfill(command.backfill())
                 .setIfAbsentSince(command.absentSince())
+                .setAllowOversize(command.allowsOversize())
                 .setSloppy(command.mode() == Mode.SLOPPY)
                 .setLevel(QuorumLevelCodec.message(command.level()))
                 .setLocalQuorum(command.localQuorum())
@@ -546,7 +547,8 @@ final class PeerCodec {
                 message.hasUntilMillis() ? window(message) : null,
                 notNegative(message.getCallAgeMillis()),
                 message.getBackfill(),
-                message.getIfAbsentSince());
+                message.getIfAbsentSince(),
+                message.getAllowOversize());
     }
 
     private static AttemptWindow window(ForwardWrite message) {

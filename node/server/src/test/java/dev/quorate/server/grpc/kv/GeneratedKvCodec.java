@@ -217,7 +217,8 @@ final class GeneratedKvCodec {
                 options.getCallAgeMillis() < 0 ? Integer.MAX_VALUE : options.getCallAgeMillis(),
                 options.getBackfill(),
                 Bytes.EMPTY,
-                options.getIfAbsentSince()));
+                options.getIfAbsentSince(),
+options.getAllowOversize()));
     }
 
     private static @Nullable FixedExpiry fixedExpiry(WriteOptions options) {

@@ -103,6 +103,9 @@ class KvCodecLawTest {
             if (random.nextBoolean()) {
                 expected = expected.asBackfill();
             }
+            if (random.nextBoolean()) {
+                expected = expected.allowingOversize();
+            }
             WriteOptions.Builder options = WriteOptions.newBuilder()
                     .setConsistencyValue(expected.consistency().ordinal())
                     .setReturnSiblings(expected.returnSiblings())
@@ -112,6 +115,7 @@ class KvCodecLawTest {
                     .setCallAgeMillis(expected.callAgeMillis())
                     .setBackfill(expected.backfill())
 .setIfAbsentSince(expected.absentSince())
+.setAllowOversize(expected.allowsOversize())
                     .setModeValue(number(expected.mode()));
             expected.w().ifPresent(options::setW);
             expected.pw().ifPresent(options::setPw);

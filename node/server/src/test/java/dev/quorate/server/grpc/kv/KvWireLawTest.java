@@ -459,7 +459,7 @@ class KvWireLawTest {
         assertHasOnly(
                 WriteOptions.getDescriptor(),
                 "consistency w pw return_siblings if_absent request_id attempt mode expire_after if_current carried"
-                        + " kept_expiry expire_time window call_age_millis backfill if_absent_since");
+                        + " kept_expiry expire_time window call_age_millis backfill if_absent_since allow_oversize");
         assertHasOnly(KeptExpiry.getDescriptor(), "expire_time");
         assertHasOnly(dev.quorate.proto.kv.v1.AttemptWindow.getDescriptor(), "after_millis until_millis");
         assertHasOnly(MultiGetRequest.getDescriptor(), "bucket keys options");

@@ -443,7 +443,8 @@ class PeerCodecLawTest {
                                         : new AttemptWindow(random.nextInt(1000), 1000 + random.nextInt(1000)),
                                 random.nextInt(3),
                                 random.nextBoolean(),
-                                random.nextBoolean() ? 0 : random.nextLong()),
+                                random.nextBoolean() ? 0 : random.nextLong(),
+random.nextBoolean()),
                         random.nextInt(100));
             }
         };
