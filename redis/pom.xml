@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>1.4.0</version>
+    <version>1.5.0</version>
   </parent>
   <artifactId>quorate-redis</artifactId>
   <name>Quorate gateway for Redis clients</name>

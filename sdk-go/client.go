@@ -16,7 +16,7 @@ import (
 )
 
 // Version is the version of this module.
-const Version = "1.4.0"
+const Version = "1.5.0"
 
 const (
 	defaultTimeout = 5 * time.Second

@@ -17,4 +17,4 @@ configMapGenerator:
 # Built from distribution/Dockerfile. Set newName to your registry.
 images:
   - name: quorate
-    newTag: 1.4.0
+    newTag: 1.5.0

@@ -6,7 +6,7 @@
   <!-- No parent: who imports this would get our versions of gRPC and protobuf with it. -->
   <groupId>dev.quorate</groupId>
   <artifactId>quorate-bom</artifactId>
-  <version>1.4.0</version>
+  <version>1.5.0</version>
   <packaging>pom</packaging>
   <name>Quorate BOM</name>
   <description>The versions of Quorate's Java artifacts that belong together.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>quorate-test-totals</artifactId>
-    <version>1.4.0</version>
+    <version>1.5.0</version>
     <relativePath>../totals/pom.xml</relativePath>
   </parent>
   <artifactId>quorate-all</artifactId>

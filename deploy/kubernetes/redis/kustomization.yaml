@@ -14,4 +14,4 @@ labels:
 # The image of the nodes. Set newName to your registry.
 images:
   - name: quorate
-    newTag: 1.4.0
+    newTag: 1.5.0

@@ -9,7 +9,7 @@ require (
 	go.opentelemetry.io/otel/exporters/stdout/stdouttrace v1.48.0
 	go.opentelemetry.io/otel/sdk v1.48.0
 	go.opentelemetry.io/otel/trace v1.48.0
-	quorate.dev/sdk-go v1.4.0
+	quorate.dev/sdk-go v1.5.0
 )
 
 require (

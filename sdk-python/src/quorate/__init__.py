@@ -29,7 +29,7 @@ from ._transaction import ActionResult, AsyncTransaction, Transaction
 from ._update import DELETE
 from ._watch import AsyncWatch, Watch, WatchPage
 
-__version__ = "1.4.0"
+__version__ = "1.5.0"
 __all__ = [
     "BYTES",
     "COUNTER",

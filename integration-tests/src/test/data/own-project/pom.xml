@@ -11,7 +11,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>dev.quorate</groupId><artifactId>quorate-bom</artifactId><version>1.4.0</version>
+        <groupId>dev.quorate</groupId><artifactId>quorate-bom</artifactId><version>1.5.0</version>
         <type>pom</type><scope>import</scope>
       </dependency>
     </dependencies>
