@@ -139,6 +139,17 @@ class SnapshotCommandsTest {
         assertThat(cluster.node(1).begunIds).hasSize(7);
     }
 
+    @Test
+    void acceptsTooFewPartsOnlyOnceTheMovesHaveEnded() {
+        moveForEver();
+        cluster.node(2).failsToCopy = true;
+        cluster.node(3).failsToCopy = true;
+
+        assertThat(create("--unsafe --wait 1ms", 8).err())
+                .contains("too few parts count while slots move, without n2, n3", "7 moves are left");
+        assertThat(states()).containsOnly("none");
+    }
+
     private void moveForEver() {
         cluster.level = 12;
         cluster.moves.clear();

@@ -177,7 +177,7 @@ final class SnapshotTaking {
                         "no node has given a part, so no snapshot was taken:" + SnapshotNames.lines(attempt.absent()),
                         "correct that, and run the command again");
             }
-            SnapshotNodes.Answers<FinishSnapshotResponse> answers = attempt.finish(order.unsafe());
+            SnapshotNodes.Answers<FinishSnapshotResponse> answers = attempt.finish(order.unsafe() && !moves(cluster));
             if (!SnapshotAttempt.isRejection(answers)) {
                 return taken(answers, attempt.absent());
             }
