@@ -136,6 +136,12 @@ final class GrowthPlanning {
                         .with("bucket", bucket.name())
                         .with("n", bucket.n()));
             }
+            Growth.Raise records = growth.raiseOf(TransactionBuckets.idFor(draft.ring, bucket));
+            if (bucket.type() == BucketType.LINEARIZABLE && growth.raiseOf(bucket.id()) == null && records != null) {
+                warnings.add(Warning.of(Concern.TRANSACTIONS_RAISED)
+                        .with("bucket", bucket.name())
+                        .with("n", records.after().n()));
+            }
         }
         SlotTable table = draft.target().table();
         List<String> datacenters = table.members().stream()

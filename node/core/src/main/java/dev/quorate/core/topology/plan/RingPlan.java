@@ -144,6 +144,8 @@ public record RingPlan(
             BUCKET_NOT_RAISED,
             /** The ring gets more replicas, and a linearizable bucket keeps its N and its owners. */
             LINEARIZABLE_NOT_RAISED,
+            /** A linearizable bucket keeps its replicas, but shares the records of its transactions with one that is raised. */
+            TRANSACTIONS_RAISED,
             /** With two datacenters, majorities of owners and of voters do not survive the loss of either. */
             TWO_DATACENTERS,
             /** Owners are down, and raising the replicas needs all of them. */

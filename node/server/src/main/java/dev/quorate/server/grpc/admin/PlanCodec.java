@@ -175,6 +175,8 @@ final class PlanCodec {
                 "a bucket has fewer replicas than the ring had, and keeps them: to raise it too, run 'kvctl bucket set NAME --n N'";
             case LINEARIZABLE_NOT_RAISED ->
                 "a linearizable bucket keeps its replicas and their nodes: to raise it too, run 'kvctl bucket set NAME --n N' once the cluster has the latest level";
+            case TRANSACTIONS_RAISED ->
+                "a linearizable bucket keeps its replicas, but its transactions will need a majority of n nodes, as those of the raised bucket do: if these span two datacenters, transactions need both";
             case TWO_DATACENTERS ->
                 "with replicas divided evenly between two datacenters, the level quorum needs both, and only one holds the majority of the voters: use local-quorum to work without the other";
             case GROWTH_WAITS ->

@@ -180,6 +180,20 @@ class GrowthChangesTest {
 
         apply(GrowthChanges.stageBucket("locks", 6, List.of()));
         assertThat(plan().growth().raises()).containsOnlyKeys(1, 2, TransactionBuckets.idFor(3));
+        assertThat(plan().warnings()).extracting(RingPlan.Warning::kind).doesNotContain(Concern.TRANSACTIONS_RAISED);
+    }
+
+    @Test
+    void thePlanNamesTheOtherBucketsWhoseTransactionsARaiseAffects() {
+        found(3, 6, "west");
+        apply(buckets.create(bucket("locks", 2, 3).withType(BucketType.LINEARIZABLE, 0), true));
+        apply(buckets.create(bucket("orders", 3, 3).withType(BucketType.LINEARIZABLE, 0), true));
+        apply(GrowthChanges.stageRing(6));
+        apply(GrowthChanges.stageBucket("locks", 6, List.of()));
+
+        assertThat(plan().warnings())
+                .filteredOn(warning -> warning.kind() == Concern.TRANSACTIONS_RAISED)
+                .containsExactly(RingPlan.Warning.of(Concern.TRANSACTIONS_RAISED).with("bucket", "orders").with("n", 6));
     }
 
     @Test
