@@ -118,6 +118,8 @@ type WriteOptions struct {
 	Window         *AttemptWindow         `protobuf:"bytes,14,opt,name=window,proto3" json:"window,omitempty"`
 	CallAgeMillis  uint32                 `protobuf:"varint,15,opt,name=call_age_millis,json=callAgeMillis,proto3" json:"call_age_millis,omitempty"`
 	Backfill       bool                   `protobuf:"varint,16,opt,name=backfill,proto3" json:"backfill,omitempty"`
+	IfAbsentSince  uint64                 `protobuf:"varint,17,opt,name=if_absent_since,json=ifAbsentSince,proto3" json:"if_absent_since,omitempty"`
+	AllowOversize  bool                   `protobuf:"varint,18,opt,name=allow_oversize,json=allowOversize,proto3" json:"allow_oversize,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -260,6 +262,20 @@ func (x *WriteOptions) GetCallAgeMillis() uint32 {
 func (x *WriteOptions) GetBackfill() bool {
 	if x != nil {
 		return x.Backfill
+	}
+	return false
+}
+
+func (x *WriteOptions) GetIfAbsentSince() uint64 {
+	if x != nil {
+		return x.IfAbsentSince
+	}
+	return 0
+}
+
+func (x *WriteOptions) GetAllowOversize() bool {
+	if x != nil {
+		return x.AllowOversize
 	}
 	return false
 }
@@ -4114,7 +4130,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x04mode\x18\x04 \x01(\x0e2\x16.quorate.sdkgo.v1.ModeR\x04mode\x12'\n" +
 	"\x0fblocking_repair\x18\x05 \x01(\bR\x0eblockingRepairB\x04\n" +
 	"\x02_rB\x05\n" +
-	"\x03_pr\"\x9f\x05\n" +
+	"\x03_pr\"\xee\x05\n" +
 	"\fWriteOptions\x12?\n" +
 	"\vconsistency\x18\x01 \x01(\x0e2\x1d.quorate.sdkgo.v1.ConsistencyR\vconsistency\x12\x11\n" +
 	"\x01w\x18\x02 \x01(\rH\x00R\x01w\x88\x01\x01\x12\x13\n" +
@@ -4136,7 +4152,9 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"expireTime\x127\n" +
 	"\x06window\x18\x0e \x01(\v2\x1f.quorate.sdkgo.v1.AttemptWindowR\x06window\x12&\n" +
 	"\x0fcall_age_millis\x18\x0f \x01(\rR\rcallAgeMillis\x12\x1a\n" +
-	"\bbackfill\x18\x10 \x01(\bR\bbackfillB\x04\n" +
+	"\bbackfill\x18\x10 \x01(\bR\bbackfill\x12&\n" +
+	"\x0fif_absent_since\x18\x11 \x01(\x04R\rifAbsentSince\x12%\n" +
+	"\x0eallow_oversize\x18\x12 \x01(\bR\rallowOversizeB\x04\n" +
 	"\x02_wB\x05\n" +
 	"\x03_pw\"U\n" +
 	"\rAttemptWindow\x12!\n" +

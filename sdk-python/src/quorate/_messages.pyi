@@ -136,7 +136,7 @@ class ReadOptions(_message.Message):
     def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., r: _Optional[int] = ..., pr: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., blocking_repair: _Optional[bool] = ...) -> None: ...
 
 class WriteOptions(_message.Message):
-    __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry", "expire_time", "window", "call_age_millis", "backfill")
+    __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry", "expire_time", "window", "call_age_millis", "backfill", "if_absent_since", "allow_oversize")
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     W_FIELD_NUMBER: _ClassVar[int]
     PW_FIELD_NUMBER: _ClassVar[int]
@@ -153,6 +153,8 @@ class WriteOptions(_message.Message):
     WINDOW_FIELD_NUMBER: _ClassVar[int]
     CALL_AGE_MILLIS_FIELD_NUMBER: _ClassVar[int]
     BACKFILL_FIELD_NUMBER: _ClassVar[int]
+    IF_ABSENT_SINCE_FIELD_NUMBER: _ClassVar[int]
+    ALLOW_OVERSIZE_FIELD_NUMBER: _ClassVar[int]
     consistency: Consistency
     w: int
     pw: int
@@ -169,7 +171,9 @@ class WriteOptions(_message.Message):
     window: AttemptWindow
     call_age_millis: int
     backfill: bool
-    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., w: _Optional[int] = ..., pw: _Optional[int] = ..., return_siblings: _Optional[bool] = ..., if_absent: _Optional[bool] = ..., request_id: _Optional[bytes] = ..., attempt: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., if_current: _Optional[bool] = ..., carried: _Optional[bool] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., window: _Optional[_Union[AttemptWindow, _Mapping]] = ..., call_age_millis: _Optional[int] = ..., backfill: _Optional[bool] = ...) -> None: ...
+    if_absent_since: int
+    allow_oversize: bool
+    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., w: _Optional[int] = ..., pw: _Optional[int] = ..., return_siblings: _Optional[bool] = ..., if_absent: _Optional[bool] = ..., request_id: _Optional[bytes] = ..., attempt: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., if_current: _Optional[bool] = ..., carried: _Optional[bool] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., window: _Optional[_Union[AttemptWindow, _Mapping]] = ..., call_age_millis: _Optional[int] = ..., backfill: _Optional[bool] = ..., if_absent_since: _Optional[int] = ..., allow_oversize: _Optional[bool] = ...) -> None: ...
 
 class AttemptWindow(_message.Message):
     __slots__ = ("after_millis", "until_millis")

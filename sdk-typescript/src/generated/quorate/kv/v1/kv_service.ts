@@ -33,6 +33,8 @@ export interface WriteOptions {
   window?: AttemptWindow | undefined;
   callAgeMillis: number;
   backfill: boolean;
+  ifAbsentSince: bigint;
+  allowOversize: boolean;
 }
 
 export interface AttemptWindow {
@@ -433,6 +435,8 @@ function createBaseWriteOptions(): WriteOptions {
     window: undefined,
     callAgeMillis: 0,
     backfill: false,
+    ifAbsentSince: 0n,
+    allowOversize: false,
   };
 }
 
@@ -485,6 +489,15 @@ export const WriteOptions: MessageFns<WriteOptions> = {
     }
     if (message.backfill !== false) {
       writer.uint32(128).bool(message.backfill);
+    }
+    if (message.ifAbsentSince !== 0n) {
+      if (BigInt.asUintN(64, message.ifAbsentSince) !== message.ifAbsentSince) {
+        throw new globalThis.Error("value provided for field message.ifAbsentSince of type uint64 too large");
+      }
+      writer.uint32(136).uint64(message.ifAbsentSince);
+    }
+    if (message.allowOversize !== false) {
+      writer.uint32(144).bool(message.allowOversize);
     }
     return writer;
   },
@@ -628,6 +641,22 @@ export const WriteOptions: MessageFns<WriteOptions> = {
             }
 
             message.backfill = reader.bool();
+            continue;
+          }
+          case 17: {
+            if (tag !== 136) {
+              break;
+            }
+
+            message.ifAbsentSince = reader.uint64() as bigint;
+            continue;
+          }
+          case 18: {
+            if (tag !== 144) {
+              break;
+            }
+
+            message.allowOversize = reader.bool();
             continue;
           }
         }

@@ -11,7 +11,8 @@ import static java.util.Objects.requireNonNull;
 public record Absence(long version, long floor) {
     public Absence {
         if (version <= 0) {
-            throw new IllegalArgumentException("no absence has the version " + version + "; take it from Versioned.absence()");
+            throw new IllegalArgumentException(
+                    "no absence has the version " + version + "; take it from Versioned.absence()");
         }
     }
 

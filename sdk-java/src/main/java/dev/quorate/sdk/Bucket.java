@@ -345,8 +345,10 @@ public final class Bucket<T> {
      * Creates a linearizable key, unless it has been written since the read that found this {@link Versioned#absence()}. Unlike {@code putIfAbsent}, it goes
      * around a frozen node, and an attempt whose outcome is unknown cannot land after a later write or delete.
      */
-    public CompletableFuture<Versioned<T>> putIfAbsentSinceAsync(byte[] key, T value, Absence absence, WriteOptions options) {
-        var change = new WriteCall.Change<>(requireNonNull(value, "value"), null, List.of(), requireNonNull(absence, "absence"));
+    public CompletableFuture<Versioned<T>> putIfAbsentSinceAsync(
+            byte[] key, T value, Absence absence, WriteOptions options) {
+        var change = new WriteCall.Change<>(
+                requireNonNull(value, "value"), null, List.of(), requireNonNull(absence, "absence"));
         return calls.write(key, change, requireNonNull(options, "options").withIfAbsent(true), false);
     }
 

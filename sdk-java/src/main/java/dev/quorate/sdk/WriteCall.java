@@ -45,7 +45,11 @@ final class WriteCall<T> extends Call<Versioned<T>> {
      * @param basis the stored values from which the value was made, oldest first
      * @param absence that must have lasted; the options then have {@code ifAbsent}
      */
-    record Change<T>(@Nullable T value, @Nullable Context explicitContext, List<ByteString> basis, @Nullable Absence absence) {
+    record Change<T>(
+            @Nullable T value,
+            @Nullable Context explicitContext,
+            List<ByteString> basis,
+            @Nullable Absence absence) {
         Change(@Nullable T value, @Nullable Context explicitContext, List<ByteString> basis) {
             this(value, explicitContext, basis, null);
         }

@@ -19,7 +19,7 @@ public final class BulkTarget {
             OtherValues policy,
             CopyWrites.LongLife longLife,
             boolean permanent,
-boolean allowsOversize) {
+            boolean allowsOversize) {
         this.cluster = cluster;
         this.bucket = bucket;
         this.policy = policy;
@@ -28,7 +28,7 @@ boolean allowsOversize) {
                 longLife,
                 permanent,
                 needsBackfills(bucket.type(), policy) && Levels.allowBackfills(cluster.topology()),
-allowsOversize && Levels.allowOversizeCopies(cluster.topology()));
+                allowsOversize && Levels.allowOversizeCopies(cluster.topology()));
         this.comparison = new Comparison(
                 bucket.type() == TypeName.linearizable ? 1 : 1000,
                 policy == OtherValues.KEEP && !permanent && bucket.expiresByDefault());

@@ -107,7 +107,9 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
         int removedByAdds = 0;
         // A set that must keep the limits is not divided, so that the nodes refuse a larger one whole.
         int partSize = allowsOversize ? MAX_ITEMS : wanted.size();
-        for (List<Sibling> items : groups.values().stream().flatMap(group -> inParts(group, partSize)).toList()) {
+        for (List<Sibling> items : groups.values().stream()
+                .flatMap(group -> inParts(group, partSize))
+                .toList()) {
             Sibling last = Collections.max(items, Comparator.comparingLong(Comparison::endMillis));
             UpdateSetRequest.Builder update = UpdateSetRequest.newBuilder()
                     .setBucket(bucket.name())
@@ -127,9 +129,12 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
             // Any of the writes may come first, so each makes room by removing the items that the row lacks.
             int room = Math.min(others.size(), Math.max(0, MAX_ITEMS - update.getRemoveCount()));
             removedByAdds = Math.max(removedByAdds, room);
-            writes.add(Write.newBuilder().setUpdateSet(update.addAllRemove(others.subList(0, room))).build());
+            writes.add(Write.newBuilder()
+                    .setUpdateSet(update.addAllRemove(others.subList(0, room)))
+                    .build());
         }
-        inParts(others.subList(removedByAdds, others.size()), MAX_ITEMS).forEach(items -> writes.add(removal(key, items)));
+        inParts(others.subList(removedByAdds, others.size()), MAX_ITEMS)
+                .forEach(items -> writes.add(removal(key, items)));
         return writes;
     }
 

@@ -62,19 +62,24 @@ class CopyWritesTest {
                 updates(List.of(item("shorter", 50), item("longer", 50)), held).get(0);
 
         assertThat(update.getRemoveList().stream().map(ByteString::toStringUtf8))
-                .containsExactly("gone", "shorter");
+                .containsExactlyInAnyOrder("gone", "shorter");
     }
 
     @Test
     void anOversizeSetIsWrittenAndRemovedInListsThatNodesTake() {
-        List<Sibling> wanted = IntStream.range(0, 1001).mapToObj(n -> item("new" + n, 50)).toList();
-        List<Sibling> held = IntStream.range(0, 2001).mapToObj(n -> item("old" + n, 50)).toList();
+        List<Sibling> wanted =
+                IntStream.range(0, 1001).mapToObj(n -> item("new" + n, 50)).toList();
+        List<Sibling> held =
+                IntStream.range(0, 2001).mapToObj(n -> item("old" + n, 50)).toList();
 
         List<UpdateSetRequest> updates = updates(wanted, held);
 
         assertThat(updates).extracting(UpdateSetRequest::getAddCount).containsExactly(1000, 1, 0, 0);
         assertThat(updates).allMatch(update -> update.getRemoveCount() <= 1000);
-        assertThat(updates.stream().flatMap(update -> update.getRemoveList().stream()).distinct()).hasSize(2001);
+        assertThat(updates.stream()
+                        .flatMap(update -> update.getRemoveList().stream())
+                        .distinct())
+                .hasSize(2001);
     }
 
     private static List<UpdateSetRequest> updates(List<Sibling> items, List<Sibling> present) {

@@ -69,9 +69,7 @@ final class Batch<S extends State<S>> {
     boolean needsTransaction() {
         Store.Action first = actions.get(0);
         Store.Read read = first.read();
-        return actions.size() > 1
-                || read == null
-                || (read.value() == null && first.next() == null);
+        return actions.size() > 1 || read == null || (read.value() == null && first.next() == null);
     }
 
     CompletableFuture<Store.Written> write(Store store) {

@@ -29,6 +29,7 @@ import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.TransactGetRequest;
 import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.testing.Patience;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -41,7 +42,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import dev.quorate.proto.kv.v1.WriteOptions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -157,13 +157,22 @@ final class DocumentedLimitsIT {
     void keysBeyondTheseLimitsAreRestoredAndCopiedWhole() {
         cluster.createBucket("crowds", "--type=set");
         cluster.createBucket("rivals", "--blind-writes=sibling");
+        cluster.createBucket("crowds-copied", "--type=set");
+        cluster.createBucket("rivals-copied");
         WriteOptions oversize = WriteOptions.newBuilder().setAllowOversize(true).build();
         for (int part = 0; part < 3; part++) {
-            List<ByteString> items = IntStream.range(800 * part, 800 * part + 800).mapToObj(item -> padded(item, 400)).toList();
-            kv().updateSet(add("k", items).setBucket("crowds").setOptions(oversize).build());
+            List<ByteString> items = IntStream.range(800 * part, 800 * part + 800)
+                    .mapToObj(item -> padded(item, 400))
+                    .toList();
+            kv().updateSet(add("k", items)
+                    .setBucket("crowds")
+                    .setOptions(oversize)
+                    .build());
         }
         for (int sibling = 0; sibling < 70; sibling++) {
-            kv().put(put("rivals", text("k"), padded(sibling, 10_000)).setOptions(oversize).build());
+            kv().put(put("rivals", text("k"), padded(sibling, 10_000))
+                    .setOptions(oversize)
+                    .build());
         }
 
         Map.of("crowds", 2400, "rivals", 70).forEach((bucket, values) -> {

@@ -3,17 +3,16 @@ package dev.quorate.integration.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.gateway.store.Key;
+import dev.quorate.gateway.store.SdkStore;
+import dev.quorate.gateway.store.Store;
+import dev.quorate.gateway.store.Value;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.integration.process.FormerRelease;
 import dev.quorate.sdk.QuorateClient;
-import dev.quorate.gateway.store.Key;
-import dev.quorate.gateway.store.SdkStore;
-import dev.quorate.gateway.store.Store;
-import dev.quorate.gateway.store.Value;
-import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,12 +90,14 @@ final class RedisTransactionLimitsIT {
     private static void aDelayedCreationDoesNotUndoADelete(Store store, Jedis redis) {
         Key key = Key.of("web", "session");
         Value value = new Value(new byte[] {'1'}, Value.NEVER);
-        Store.Read absent = store.read(key, Patience.LIMIT).join();
+        Store.Read absent = store.read(key, ProxiedGateway.LONG_DEADLINE).join();
         redis.set("session", "2");
         redis.del("session");
 
-        assertThat(absent.replace(value, Patience.LIMIT).join()).isEqualTo(Store.Decided.CONFLICT);
-        assertThat(store.commit(List.of(new Store.Action(key, absent, true, value)), Patience.LIMIT).join()).isEqualTo(Store.Decided.CONFLICT);
+        assertThat(absent.replace(value, ProxiedGateway.LONG_DEADLINE).join()).isEqualTo(Store.Decided.CONFLICT);
+        assertThat(store.commit(List.of(new Store.Action(key, absent, true, value)), ProxiedGateway.LONG_DEADLINE)
+                        .join())
+                .isEqualTo(Store.Decided.CONFLICT);
         assertThat(redis.exists("session")).isFalse();
     }
 

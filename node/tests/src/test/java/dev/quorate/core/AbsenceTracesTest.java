@@ -17,16 +17,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.Absence;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientTransaction.KeyCondition;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import dev.quorate.core.operation.ClientTransaction.KeyCondition;
-import dev.quorate.core.operation.Failure;
-import dev.quorate.core.ring.Feature;
 import org.junit.jupiter.api.Test;
 
 /** Orders of events in which a key is absent twice (consensus.md P15). */
@@ -149,7 +149,8 @@ class AbsenceTracesTest {
 
     @Test
     void aPutNeedsAPossibleVersionAndIfAbsent() {
-        ClientWrite unconditional = Objects.requireNonNull(put("u", "1").write()).withAbsentSince(1);
+        ClientWrite unconditional =
+                Objects.requireNonNull(put("u", "1").write()).withAbsentSince(1);
 
         assertThat(failureOf(create(world, D, unconditional)).toString()).contains("it needs if_absent");
         assertThat(failureOf(create(world, D, creation(-1, "id", 1))).toString())
@@ -170,12 +171,25 @@ class AbsenceTracesTest {
 
     private static ClientWrite creation(long absentSince, String id, int attempt) {
         OptionalInt none = OptionalInt.empty();
-        return new ClientWrite("", Bytes.utf8("u"), Bytes.utf8("new"), Bytes.EMPTY, Consistency.DEFAULT, none, none, false, true, Bytes.utf8(id), attempt, null)
+        return new ClientWrite(
+                        "",
+                        Bytes.utf8("u"),
+                        Bytes.utf8("new"),
+                        Bytes.EMPTY,
+                        Consistency.DEFAULT,
+                        none,
+                        none,
+                        false,
+                        true,
+                        Bytes.utf8(id),
+                        attempt,
+                        null)
                 .withAbsentSince(absentSince);
     }
 
     private static CompletableFuture<Result<ClientAnswer>> create(TransactionWorld in, int node, ClientWrite put) {
-        return in.afterAMoment(in.nodes.router(node).write(put, ConsensusWorld.TIMEOUT).toCompletableFuture());
+        return in.afterAMoment(
+                in.nodes.router(node).write(put, ConsensusWorld.TIMEOUT).toCompletableFuture());
     }
 
     private Runnable parkForwardsOf(int node) {

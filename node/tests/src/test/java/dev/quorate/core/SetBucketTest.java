@@ -6,14 +6,14 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.storage.Table;
-import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.storage.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -124,7 +124,8 @@ class SetBucketTest {
 
     @Test
     void theCopyOfSuchASetIsAcceptedFromLevel12() {
-        List<String> items = IntStream.range(0, 1000).mapToObj(Integer::toString).toList();
+        List<String> items =
+                IntStream.range(0, 1000).mapToObj(Integer::toString).toList();
         MergingWorld former = new MergingWorld(BucketType.SET, Feature.OVERSIZE_COPIES.level() - 1);
         ClientWrite rest = world.updating(List.of("x", "y"), List.of(), null).allowingOversize();
         world.wrote(world.a, world.updating(items, List.of(), null));
@@ -138,9 +139,12 @@ class SetBucketTest {
 
     @Test
     void aCopyMustFitIntoOneAnswer() {
-        List<String> items = IntStream.range(0, 420).mapToObj(number -> "x".repeat(10_000) + number).toList();
+        List<String> items = IntStream.range(0, 420)
+                .mapToObj(number -> "x".repeat(10_000) + number)
+                .toList();
 
-        assertThat(world.refused(world.a, world.updating(items, List.of(), null).allowingOversize()).kind())
+        assertThat(world.refused(world.a, world.updating(items, List.of(), null).allowingOversize())
+                        .kind())
                 .isEqualTo(Failure.Kind.TOO_MANY_SIBLINGS);
     }
 

@@ -355,12 +355,17 @@ class LateNodeTest implements Closeable {
 
     @Test
     void soIsACreationThatNamesItsAbsence() {
+        sick.reaction = request -> new Reaction.Silence();
         cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
-        var created = sentToSickNode(1, () -> bucket.putIfAbsentSinceAsync("k".getBytes(UTF_8), "v", new Absence(7, 0), WriteOptions.DEFAULT));
+        var created = sentToSickNode(
+                1,
+                () -> bucket.putIfAbsentSinceAsync("k".getBytes(UTF_8), "v", new Absence(7, 0), WriteOptions.DEFAULT));
 
         assertThat(created.join().report().coordinator()).isEqualTo(fit.id);
         assertThat(fit.received).singleElement().matches(hedge -> hedge.ifAbsent() && hedge.attempt() == 2);
-        assertThat(fit.operations).singleElement().matches(hedge -> hedge.getPut().getOptions().getIfAbsentSince() == 7);
+        assertThat(fit.operations)
+                .singleElement()
+                .matches(hedge -> hedge.getPut().getOptions().getIfAbsentSince() == 7);
     }
 
     @Test

@@ -48,7 +48,7 @@ public record ClientWrite(
         boolean backfill,
         Bytes tombstoneValue,
         long absentSince,
- boolean allowsOversize) {
+        boolean allowsOversize) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
 
@@ -332,7 +332,7 @@ public record ClientWrite(
                 isBackfill,
                 left,
                 since,
-oversize);
+                oversize);
     }
 
     /** The size of the value or mutation. */

@@ -56,7 +56,7 @@ public record WriteCommand(
         int callAgeMillis,
         boolean backfill,
         long absentSince,
- boolean allowsOversize) {
+        boolean allowsOversize) {
     /** With none of the components after the window. */
     public WriteCommand(
             Key key,
@@ -155,7 +155,7 @@ public record WriteCommand(
                 ageMillis,
                 backfill,
                 absentSince,
-allowsOversize);
+                allowsOversize);
     }
 
     /** The size of the value or mutation. */
@@ -165,7 +165,9 @@ allowsOversize);
 
     /** For a linearizable key: whether the write takes effect only on one version of a value or an absence. That never returns, so no two attempts of it can. */
     public boolean namesVersion() {
-        return ifAbsent ? absentSince != 0 : seen != null && (ifCurrent || !carried) && RegisterState.versionIn(seen) > 0;
+        return ifAbsent
+                ? absentSince != 0
+                : seen != null && (ifCurrent || !carried) && RegisterState.versionIn(seen) > 0;
     }
 
     public boolean isConditional() {

@@ -17,9 +17,12 @@ class TransitionsTest {
     /** An earlier request of the batch may commit the intent (clocks.md Z6). */
     @Test
     void aTouchNeedsTheTimeIfOnlyTheValueOfAnIntentExpires() {
-        assertThat(Transitions.mayNeedLivingValue(TOUCH, lockedToWrite(END_MILLIS))).isTrue();
-        assertThat(Transitions.mayNeedLivingValue(TOUCH, lockedToWrite(ExpiryTimes.NEVER))).isFalse();
-        assertThat(Transitions.mayNeedLivingValue(new RegisterOperation.ReadValue(0), lockedToWrite(END_MILLIS))).isFalse();
+        assertThat(Transitions.mayNeedLivingValue(TOUCH, lockedToWrite(END_MILLIS)))
+                .isTrue();
+        assertThat(Transitions.mayNeedLivingValue(TOUCH, lockedToWrite(ExpiryTimes.NEVER)))
+                .isFalse();
+        assertThat(Transitions.mayNeedLivingValue(new RegisterOperation.ReadValue(0), lockedToWrite(END_MILLIS)))
+                .isFalse();
     }
 
     private static RegisterState lockedToWrite(long expiryMillis) {

@@ -150,7 +150,8 @@ final class SetWrites implements WriteSemantics {
                 : droppableSeconds(held, local.lifetimes().droppableSeconds(held), outcome.beganMillis());
         int nowSeconds = local.nowSeconds();
         StoredRecord record = versions.updateSet(held, command.key(), written, superseded, nowSeconds, droppable);
-        boolean isExempt = onlyRemoves(command) || command.allowsOversize() && sizes.fits(record.object(), command.key());
+        boolean isExempt =
+                onlyRemoves(command) || command.allowsOversize() && sizes.fits(record.object(), command.key());
         String excess = isExempt ? null : excessWithOffers(held, record);
         if (excess != null && droppable < nowSeconds) {
             // Items whose expiry is not confirmed stay only while the set has room for them.

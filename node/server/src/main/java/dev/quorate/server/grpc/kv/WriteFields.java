@@ -236,7 +236,7 @@ final class WriteFields extends KeyRequest {
                 backfill,
                 kind == KeyCall.DELETE ? value : Bytes.EMPTY,
                 absentSince,
-allowsOversize));
+                allowsOversize));
     }
 
     private @Nullable Mutation mutation() {

@@ -218,7 +218,7 @@ final class GeneratedKvCodec {
                 options.getBackfill(),
                 Bytes.EMPTY,
                 options.getIfAbsentSince(),
-options.getAllowOversize()));
+                options.getAllowOversize()));
     }
 
     private static @Nullable FixedExpiry fixedExpiry(WriteOptions options) {

@@ -99,7 +99,7 @@ class KvCodecLawTest {
                             random.nextInt(4),
                             anyMode(random))
                     .withCallAge(random.nextInt(3))
-.withAbsentSince(random.nextBoolean() ? 0 : random.nextLong());
+                    .withAbsentSince(random.nextBoolean() ? 0 : random.nextLong());
             if (random.nextBoolean()) {
                 expected = expected.asBackfill();
             }
@@ -114,8 +114,8 @@ class KvCodecLawTest {
                     .setAttempt(expected.attempt())
                     .setCallAgeMillis(expected.callAgeMillis())
                     .setBackfill(expected.backfill())
-.setIfAbsentSince(expected.absentSince())
-.setAllowOversize(expected.allowsOversize())
+                    .setIfAbsentSince(expected.absentSince())
+                    .setAllowOversize(expected.allowsOversize())
                     .setModeValue(number(expected.mode()));
             expected.w().ifPresent(options::setW);
             expected.pw().ifPresent(options::setPw);

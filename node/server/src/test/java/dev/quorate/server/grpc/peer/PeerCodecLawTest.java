@@ -444,7 +444,7 @@ class PeerCodecLawTest {
                                 random.nextInt(3),
                                 random.nextBoolean(),
                                 random.nextBoolean() ? 0 : random.nextLong(),
-random.nextBoolean()),
+                                random.nextBoolean()),
                         random.nextInt(100));
             }
         };

@@ -193,7 +193,9 @@ class GrowthChangesTest {
 
         assertThat(plan().warnings())
                 .filteredOn(warning -> warning.kind() == Concern.TRANSACTIONS_RAISED)
-                .containsExactly(RingPlan.Warning.of(Concern.TRANSACTIONS_RAISED).with("bucket", "orders").with("n", 6));
+                .containsExactly(RingPlan.Warning.of(Concern.TRANSACTIONS_RAISED)
+                        .with("bucket", "orders")
+                        .with("n", 6));
     }
 
     @Test
