@@ -368,6 +368,7 @@ class BackupCommandsTest {
         "2, 1, --retries=0, ALL",
         "2, 1, --allow-missing-nodes, UNSPECIFIED"
     })
+    @Tag("full")
     void aBackupReadsEnoughOwnersToFindEveryWrite(String r, String w, String option, String consistency) {
         on(source, "bucket", "set", "carts", "--r", r, "--w", w);
 

@@ -352,6 +352,7 @@ class BulkWriterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"latest", "counter"})
+    @Tag("full")
     void aRestoreLeavesAWriteThatComesAfterItsRead(String type) throws IOException {
         prepareTyped(type);
         node.store("typed", "k", "1");

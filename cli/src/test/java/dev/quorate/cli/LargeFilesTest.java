@@ -7,6 +7,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class LargeFilesTest {
     }
 
     @Test
+    @Tag("full")
     void anImportEndsAtALineWithoutAnEnd() throws IOException {
         Run run = run("import /dev/zero --format jsonl");
 

@@ -115,6 +115,7 @@ class WholeTransactionsTest {
     }
 
     @Test
+    @Tag("full")
     void withoutAQuietPassTheBackupStaysUnfinishedAndCanBeContinued() {
         moveTo("b");
         atScan(1, () -> moveTo("c"));

@@ -346,6 +346,7 @@ class SpanTracesTest {
 
     /** Collection erases cuts too, so that new spans overlap kept ones. */
     @Test
+    @Tag("full")
     void countsAndQueriesFollowPutsDeletesAndErasures() {
         Random random = new Random(7);
         NavigableSet<String> live = new TreeSet<>();

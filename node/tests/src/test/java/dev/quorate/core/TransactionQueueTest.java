@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rule M14: a crowd of transactions waits or is refused before it locks anything. */
@@ -59,6 +60,7 @@ class TransactionQueueTest {
     }
 
     @Test
+    @Tag("full")
     void keysWhoseOwnerNeverAnswersStopCounting() {
         world.nodes.park(message -> message.request() instanceof PeerRequest.TakeStep take
                 && take.step() instanceof Resolve
@@ -84,6 +86,7 @@ class TransactionQueueTest {
     }
 
     @Test
+    @Tag("full")
     void aBusyKeyHoldsUpNoOtherTransaction() {
         Runnable busy = world.park(D, Lock.class, "x");
         var crowd = IntStream.range(0, 20)

@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** For each rule of transactions, an order of events in which it matters. */
@@ -220,6 +221,7 @@ class TransactionTracesTest {
 
     /** A turn takes about 11 ms, so the keys can serve some 200 of these 2,000. */
     @Test
+    @Tag("full")
     void overloadedKeysGoOnCommitting() {
         assertThat(world.commitsOfTransfers(1, 2_000, Duration.ofMillis(400))).isGreaterThan(170);
     }

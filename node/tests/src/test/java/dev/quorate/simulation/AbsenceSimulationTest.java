@@ -21,6 +21,7 @@ class AbsenceSimulationTest {
     }
 
     @Test
+    @Tag("full")
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();
         for (long seed : simulatedSeeds(16)) {

@@ -200,6 +200,7 @@ class GivingUpTest extends UnattendedCluster {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatCrashesAfterEachStartIsReplacedAndTheStatusNamesItsMachine() {
         found(4);
         inflict(Fault.Kind.CRASH_LOOP, 4, 1000);

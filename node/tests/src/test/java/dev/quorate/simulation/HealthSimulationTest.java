@@ -11,6 +11,7 @@ import dev.quorate.simulation.workload.Symptom;
 import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.Subject;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ class HealthSimulationTest {
     private static final int MAX_SEEDS = 10;
 
     @Test
+    @Tag("full")
     void eachLastingFaultIsNamedAndNoHealthyNodeIsAccused() {
         Sweep sweep = new Sweep();
         for (long seed : simulatedSeeds(2 * HealthPlans.ROUND)) {

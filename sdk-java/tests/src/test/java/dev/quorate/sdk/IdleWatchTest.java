@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long the calls of a watch wait, and how a long wait ends early. */
@@ -85,6 +86,7 @@ class IdleWatchTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatFreezesDuringTheWaitIsLeft() {
         readPage(EMPTY);
         readPage(EMPTY);

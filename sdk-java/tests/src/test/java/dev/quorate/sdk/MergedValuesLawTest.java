@@ -61,6 +61,7 @@ class MergedValuesLawTest {
 
     /** One side removes long names at any pace, while the other only changes a name of its own. */
     @Test
+    @Tag("full")
     void aRemovedNameNeverReturnsUnnoticed() {
         int conflicts = 0;
         for (long seed = 0; seed < SeedCount.scaled(500); seed++) {

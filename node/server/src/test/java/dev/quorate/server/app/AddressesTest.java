@@ -105,6 +105,7 @@ class AddressesTest {
     }
 
     @Test
+    @Tag("full")
     void theOnlyVoterMoves() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 1, "joinToken: " + TOKEN + "\n")) {
             nodes.startJoining(2, TOKEN);

@@ -44,6 +44,7 @@ final class AutoscaleServiceTest {
     }
 
     @Test
+    @Tag("full")
     void settingsAreCheckedAndSurviveARestart() throws Exception {
         start(1);
         cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());

@@ -142,6 +142,7 @@ class CollectingNodesTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeAnswersForTheProcessThatStoppedBeforeItAlsoWithOtherLoops() throws Exception {
         nodes = LocalNodes.start(folder, 1, "", LocalNodes.TIMING.with(QUICK));
         cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());

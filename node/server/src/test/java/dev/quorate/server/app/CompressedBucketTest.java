@@ -77,6 +77,7 @@ class CompressedBucketTest {
     }
 
     @Test
+    @Tag("full")
     void aBucketThatIsCreatedWithADictionaryIsReadAfterAJoinAndARestart() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 1, "joinToken: " + TOKEN + "\n")) {
             ClusterServiceGrpc.newBlockingStub(nodes.admin(1))
@@ -131,6 +132,7 @@ class CompressedBucketTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeKeepsTheDictionaryThatItsValuesNeed() throws Exception {
         Path first = dictionary(1);
         try (LocalNodes nodes = LocalNodes.start(folder, 1, bucket(first))) {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class DamagedOrderTest {
     Path folder;
 
     @Test
+    @Tag("full")
     void aQueryFindsEveryKeyAfterTheTableWasDamaged() throws Exception {
         try (LocalNodes nodes = LocalNodes.withoutStarting(folder, 1, "")) {
             String yaml = nodes.yaml(1).replace("cluster: {", "cluster: {startLevel: latest, ");

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -124,6 +125,7 @@ class KvnodeTest {
     }
 
     @Test
+    @Tag("full")
     void samplesBeyondThoseThatTrainTheDictionaryAreMeasuredToo() throws Exception {
         StringBuilder lines = new StringBuilder();
         int count = 0;

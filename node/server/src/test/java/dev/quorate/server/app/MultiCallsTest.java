@@ -81,6 +81,7 @@ class MultiCallsTest {
     }
 
     @Test
+    @Tag("full")
     void unreadOutcomesOfAStreamCountAndLeaveRoomForOtherClients(@TempDir Path folder) throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 1, BOUNDS)) {
             KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(1);

@@ -62,6 +62,7 @@ class RejoiningTest {
     }
 
     @Test
+    @Tag("full")
     void aNodeThatNeverStoredItsAdmissionAsksAsANewOne() throws Exception {
         Path before = Files.move(folder.resolve("n2/data"), folder.resolve("before"));
         Path data = Files.createDirectory(folder.resolve("n2/data"));

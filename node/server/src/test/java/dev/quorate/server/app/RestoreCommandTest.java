@@ -137,6 +137,7 @@ class RestoreCommandTest {
 
     /** Never write the archive anew: it stands for the snapshots that users have. */
     @Test
+    @Tag("full")
     void restoresASnapshotOfTheFirstFormat() throws Exception {
         Path archive = Path.of(getClass().getResource("/snapshots/format-1.zip").toURI());
         try (FileSystem zip = FileSystems.newFileSystem(archive)) {

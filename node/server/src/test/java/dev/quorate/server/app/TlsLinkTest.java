@@ -123,6 +123,7 @@ class TlsLinkTest {
     }
 
     @Test
+    @Tag("full")
     void onlyTheCertificateOfALinkedClusterGetsTheUsers() throws Exception {
         secure(east.admin);
         secure(west.admin);

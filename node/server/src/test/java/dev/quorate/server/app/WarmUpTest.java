@@ -36,6 +36,7 @@ class WarmUpTest {
     private final LoopMetrics metrics = new LoopMetrics();
 
     @Test
+    @Tag("full")
     void runsOperationsUntilTheNodeIsNeededAndLeavesNoTrace() throws Exception {
         Logger audit = (Logger) LoggerFactory.getLogger("audit");
         Thread own = Thread.currentThread();

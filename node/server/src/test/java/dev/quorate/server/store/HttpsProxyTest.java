@@ -7,6 +7,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ class HttpsProxyTest {
 
     /** Connecting sends no request. */
     @Test
+    @Tag("full")
     void anUnusableProxyIsIgnoredIfTheRegionAtAmazonIsAnException() throws StoreException {
         StoreSettings settings = new StoreSettings(
                 "s3://backups/quorate",

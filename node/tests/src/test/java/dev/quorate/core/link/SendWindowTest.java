@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class SendWindowTest {
         "300, 0.01, 10000",
         "20, 0.02, 10000"
     })
+    @Tag("full")
     void carriesAtLeastHalfOfWhatTcpDoesOnALineThatLosesPackets(int roundTripMillis, double loss, int recordBytes) {
         for (int seed = 0; seed < 5; seed++) {
             Line ofTcp = new Line(12_500_000, roundTripMillis, loss, seed);

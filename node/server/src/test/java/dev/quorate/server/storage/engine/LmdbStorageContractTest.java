@@ -46,6 +46,7 @@ class LmdbStorageContractTest {
     }
 
     @Nested
+    @Tag("full")
     class OnTheLastOfFourLoops extends WithHashesAsKeys {
         @Override
         protected Host newHost() {

@@ -413,6 +413,7 @@ class LmdbStorageTest {
 
     /** Pages of a scan while the tables they were read from are flushed and dropped. */
     @Test
+    @Tag("full")
     void scansInThePoolMissNothingWhileTablesAreFlushed() throws IOException, InterruptedException {
         StorageConfig small = new StorageConfig(
                 temporary.resolve("data"),

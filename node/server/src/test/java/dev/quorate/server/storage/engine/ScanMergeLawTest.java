@@ -33,6 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ class ScanMergeLawTest {
     private long unlistedReads;
 
     @Test
+    @Tag("full")
     void aScanOfBucketsEqualsTheModel() {
         forEachSeed(200, seed -> new ScanMergeLawTest().compareWithTheModel(seed));
     }

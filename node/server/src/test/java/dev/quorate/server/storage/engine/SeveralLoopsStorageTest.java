@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class SeveralLoopsStorageTest {
 
     /** Each batch has a new key, and adds 1 to a leaf. So a batch that is flushed and also replayed, or neither, shows in the sum. */
     @Test
+    @Tag("full")
     void everyBatchCountsOnceWhateverTheLoopsOfTheNextStart() throws Exception {
         SplittableRandom random = new SplittableRandom(SEED);
         for (int life = 0; life < LIVES; life++) {

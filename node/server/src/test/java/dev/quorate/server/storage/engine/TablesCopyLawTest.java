@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Replacing {@code data.mdb} by a copy changes no answer, wherever a crash stops it (rules.md U4). */
 class TablesCopyLawTest {
     @Test
+    @Tag("full")
     void aKillOrALossOfPowerAtAnyStepLosesNothingLaw() {
         forEachSeed(2, seed -> copyAmidFlushes(seed, true));
     }

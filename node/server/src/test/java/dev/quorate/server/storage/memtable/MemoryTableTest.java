@@ -17,11 +17,13 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MemoryTableTest {
     /** Keys of one, two and many bytes, so that shelves are empty, shared and crossed, beginnings that many share; values outgrow their place; each table is used three times. */
     @Test
+    @Tag("full")
     void equalsASortedMapLaw() {
         forEachSeed(500, seed -> {
             SplittableRandom random = new SplittableRandom(seed);

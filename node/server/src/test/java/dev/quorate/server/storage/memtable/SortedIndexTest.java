@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SortedIndexTest {
@@ -63,6 +64,7 @@ class SortedIndexTest {
     }
 
     @Test
+    @Tag("full")
     void noStepSortsAllOfALargeBin() {
         SortedIndex index = new SortedIndex(0, counted);
         long most = 0;

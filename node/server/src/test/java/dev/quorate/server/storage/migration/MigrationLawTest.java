@@ -309,6 +309,7 @@ class MigrationLawTest {
     /** The permission is given, and must not cut such a node off from its peers. */
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void aRingOfTheOldestLevelInTheLogGetsThatFormat(OldDirectory.Shape shape) throws Exception {
         for (int migrateTo : List.of(0, LATEST)) {
             OldDirectory old = new OldDirectory(
