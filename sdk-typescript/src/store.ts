@@ -263,6 +263,8 @@ export class Store implements SharedWriter {
       attempt: 1,
       callAgeMillis: 0,
       backfill: false,
+      ifAbsentSince: 0n,
+      allowOversize: false,
       returnSiblings: false,
     };
   }
