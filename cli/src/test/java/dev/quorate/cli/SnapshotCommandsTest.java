@@ -140,14 +140,14 @@ class SnapshotCommandsTest {
     }
 
     @Test
-    void acceptsTooFewPartsOnlyOnceTheMovesHaveEnded() {
+    void acceptsTooFewPartsOnlyAfterItHasWaitedForTheMoves() {
         moveForEver();
         cluster.node(2).failsToCopy = true;
         cluster.node(3).failsToCopy = true;
 
-        assertThat(create("--unsafe --wait 1ms", 8).err())
-                .contains("too few parts count while slots move, without n2, n3", "7 moves are left");
-        assertThat(states()).containsOnly("none");
+        assertThat(create("--unsafe --wait 1ms", 0).err())
+                .contains("too few parts count while slots move, without n2, n3", "waiting for up to", "may lack acknowledged writes");
+        assertThat(states()).containsExactly("finished", "none", "none");
     }
 
     private void moveForEver() {

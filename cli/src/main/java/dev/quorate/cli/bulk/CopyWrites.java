@@ -91,7 +91,8 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
     }
 
     /**
-     * Each write logs and replicates the whole set, so there are as few as possible: one for the items that expire, and one for the others.
+     * Each write logs and replicates the whole set, so there are as few as possible: one for the items that expire, and one for the others. Only a set
+     * beyond the limits takes more.
      */
     private List<Write> setUpdates(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held) {
         Map<ByteString, Sibling> present = Comparison.living(held.getSiblingsList(), Instant.EPOCH);
@@ -106,7 +107,7 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
         List<Write> writes = new ArrayList<>();
         int removedByAdds = 0;
         // A set that must keep the limits is not divided, so that the nodes refuse a larger one whole.
-        int partSize = allowsOversize ? MAX_ITEMS : wanted.size();
+        int partSize = allowsOversize ? MAX_ITEMS : Integer.MAX_VALUE;
         for (List<Sibling> items : groups.values().stream()
                 .flatMap(group -> inParts(group, partSize))
                 .toList()) {
@@ -127,7 +128,7 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
                 }
             }
             // Any of the writes may come first, so each makes room by removing the items that the row lacks.
-            int room = Math.min(others.size(), Math.max(0, MAX_ITEMS - update.getRemoveCount()));
+            int room = Math.min(others.size(), partSize - update.getRemoveCount());
             removedByAdds = Math.max(removedByAdds, room);
             writes.add(Write.newBuilder()
                     .setUpdateSet(update.addAllRemove(others.subList(0, room)))
@@ -150,7 +151,7 @@ record CopyWrites(BulkBucket bucket, LongLife longLife, boolean permanent, boole
 
     private static <T> Stream<List<T>> inParts(List<T> items, int size) {
         return IntStream.iterate(0, from -> from < items.size(), from -> from + size)
-                .mapToObj(from -> items.subList(from, Math.min(from + size, items.size())));
+                .mapToObj(from -> items.subList(from, from + Math.min(size, items.size() - from)));
     }
 
     private WriteOptions.Builder options(Sibling value, boolean shortens) {

@@ -62,6 +62,9 @@ final class SnapshotTaking {
     private Duration hold = FIRST_HOLD;
     private boolean holdLapsed;
     private boolean awaitsMoves;
+
+    /** With --unsafe, moves that outlast the wait do not prevent the snapshot. */
+    private boolean hasGivenUpWaiting;
     private String causeOfRepetition = "";
 
     SnapshotTaking(Order order, AdminConnection admin, GlobalOptions options, Consumer<String> progress) {
@@ -115,9 +118,8 @@ final class SnapshotTaking {
 
     private GetClusterResponse awaitNoObstacle() throws InterruptedException {
         GetClusterResponse cluster = ClusterChanges.cluster(admin);
-        boolean bearsMoves =
-                !awaitsMoves && !cluster.hasGrowth() && cluster.getLevel() >= Levels.SNAPSHOTS_DURING_MOVES;
-        if (bearsMoves || !moves(cluster)) {
+        boolean bearsMoves = !cluster.hasGrowth() && cluster.getLevel() >= Levels.SNAPSHOTS_DURING_MOVES;
+        if ((bearsMoves && (!awaitsMoves || hasGivenUpWaiting)) || !moves(cluster)) {
             return cluster;
         }
         String obstacle = cluster.hasGrowth() ? "the replicas are being raised" : "slots move";
@@ -128,7 +130,8 @@ final class SnapshotTaking {
             moving.await(admin, order.patience().minus(waited));
         } catch (CommandFailure failure) {
             // It also waits for nodes that hand over their hints, which are no obstacle here.
-            if (moves(ClusterChanges.cluster(admin))) {
+            hasGivenUpWaiting = bearsMoves && order.unsafe();
+            if (!hasGivenUpWaiting && moves(ClusterChanges.cluster(admin))) {
                 throw new CommandFailure(
                         failure.exitCode(),
                         "no snapshot was taken, because " + obstacle + ": " + failure.text(),
@@ -177,7 +180,7 @@ final class SnapshotTaking {
                         "no node has given a part, so no snapshot was taken:" + SnapshotNames.lines(attempt.absent()),
                         "correct that, and run the command again");
             }
-            SnapshotNodes.Answers<FinishSnapshotResponse> answers = attempt.finish(order.unsafe() && !moves(cluster));
+            SnapshotNodes.Answers<FinishSnapshotResponse> answers = attempt.finish(order.unsafe() && (hasGivenUpWaiting || !moves(cluster)));
             if (!SnapshotAttempt.isRejection(answers)) {
                 return taken(answers, attempt.absent());
             }

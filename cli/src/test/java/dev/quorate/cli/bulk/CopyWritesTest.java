@@ -82,9 +82,20 @@ class CopyWritesTest {
                 .hasSize(2001);
     }
 
+    @Test
+    void aSetThatMustKeepTheLimitsStaysOneWrite() {
+        List<Sibling> held = IntStream.range(0, 1001).mapToObj(n -> item("old" + n, 50)).toList();
+
+        assertThat(updates(List.of(item("new", 50)), held, false)).hasSize(1);
+    }
+
     private static List<UpdateSetRequest> updates(List<Sibling> items, List<Sibling> present) {
+        return updates(items, present, true);
+    }
+
+    private static List<UpdateSetRequest> updates(List<Sibling> items, List<Sibling> present, boolean allowsOversize) {
         GetResponse held = GetResponse.newBuilder().addAllSiblings(present).build();
-        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false, false, true)
+        return new CopyWrites(bucket(TypeName.set), CopyWrites.LongLife.REFUSED, false, false, allowsOversize)
                 .of(WORD, Comparison.living(items, NOW), held).stream()
                         .map(write -> write.getUpdateSet())
                         .toList();

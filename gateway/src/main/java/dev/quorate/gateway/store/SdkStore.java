@@ -91,6 +91,7 @@ public final class SdkStore implements Store {
                     actions.forEach(action -> add(action, transaction));
                     return transaction.commitAsync();
                 },
+                actions.stream().map(Action::read).anyMatch(read -> read != null && read.absence() != null),
                 Refusals::ofTransaction);
     }
 
@@ -154,14 +155,14 @@ public final class SdkStore implements Store {
         }
     }
 
-    private static <T> CompletableFuture<Written> written(
-            Supplier<CompletableFuture<T>> write, Function<Throwable, Refusal> refusals) {
+    static <T> CompletableFuture<Written> written(
+            Supplier<CompletableFuture<T>> write, boolean namesAbsence, Function<Throwable, Refusal> refusals) {
         return started(write).handle((answer, failure) -> {
             if (failure == null) {
                 return Decided.STORED;
             }
             if (Refusals.unwrapped(failure) instanceof QuorateException refused && !refused.outcomeUnknown()) {
-                if (refused.reason() == QuorateException.Reason.PRECONDITION_FAILED) {
+                if (refused.reason() == QuorateException.Reason.PRECONDITION_FAILED || (namesAbsence && lagsBehindLevel(refused))) {
                     return Decided.CONFLICT;
                 }
                 String limit = refused.details().get("limit");
@@ -171,6 +172,11 @@ public final class SdkStore implements Store {
             }
             throw refusals.apply(failure);
         });
+    }
+
+    /** The node of the read has told an absence, so this one is about to hear of level 12. Only a cluster without transactions names a bucket id. */
+    private static boolean lagsBehindLevel(QuorateException refused) {
+        return refused.reason() == QuorateException.Reason.NOT_BUILT && !refused.details().containsKey("bucket_id");
     }
 
     private record SdkRead(
@@ -191,7 +197,7 @@ public final class SdkStore implements Store {
 
         @Override
         public CompletableFuture<Written> replace(@Nullable Value next, Duration timeout) {
-            return written(() -> send(next, WRITING.withTimeout(timeout)), Refusals::of);
+            return written(() -> send(next, WRITING.withTimeout(timeout)), absence() != null, Refusals::of);
         }
 
         private CompletableFuture<Versioned<byte[]>> send(@Nullable Value next, WriteOptions options) {

@@ -49,7 +49,7 @@ public interface Store {
 
     enum Decided implements Written {
         STORED,
-        /** Another write came first, and this one will never be applied. */
+        /** Another write came first, or the level of the cluster is rising. This one will never be applied. */
         CONFLICT
     }
 

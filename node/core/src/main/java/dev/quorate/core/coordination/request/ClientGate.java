@@ -246,7 +246,7 @@ public final class ClientGate {
                 callAgeMillis(write),
                 write.backfill(),
                 write.absentSince(),
-                write.allowsOversize() && local.node().ring().state().allows(Feature.OVERSIZE_COPIES));
+                value != null && write.allowsOversize() && local.node().ring().state().allows(Feature.OVERSIZE_COPIES));
     }
 
     /** No delete is refused for it. Without it, readers still learn the time of the delete (rules.md A26). */
@@ -258,7 +258,6 @@ public final class ClientGate {
                 : Bytes.EMPTY;
     }
 
-    /** Only the answers of a majority show that the key is absent (rules.md T6). */
     private void checkLevel(Feature feature, String subject) throws RefusedException {
         if (!local.node().ring().state().allows(feature)) {
             throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
@@ -279,6 +278,7 @@ public final class ClientGate {
         }
     }
 
+    /** Only the answers of a majority show that the key is absent (rules.md T6). */
     private void checkBackfill(boolean strictMajority) throws RefusedException {
         checkLevel(Feature.BACKFILLS, "A backfill");
         if (!strictMajority) {

@@ -38,6 +38,7 @@ final class ActionChecks {
         OptionalInt taken = local.keyspace().idTakenFromTransactions();
         if (taken.isPresent()) {
             throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
+                    .with("bucket_id", taken.getAsInt())
                     .with(
                             "cause",
                             "This cluster has no transactions, because it has used the bucket id " + taken.getAsInt()
