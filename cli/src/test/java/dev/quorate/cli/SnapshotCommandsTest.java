@@ -146,7 +146,10 @@ class SnapshotCommandsTest {
         cluster.node(3).failsToCopy = true;
 
         assertThat(create("--unsafe --wait 1ms", 0).err())
-                .contains("too few parts count while slots move, without n2, n3", "waiting for up to", "may lack acknowledged writes");
+                .contains(
+                        "too few parts count while slots move, without n2, n3",
+                        "waiting for up to",
+                        "may lack acknowledged writes");
         assertThat(states()).containsExactly("finished", "none", "none");
     }
 

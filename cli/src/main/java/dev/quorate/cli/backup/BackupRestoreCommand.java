@@ -184,7 +184,8 @@ final class BackupRestoreCommand extends KvctlCommand {
                     total.same(keysBefore);
                 }
                 String all =
-                        Quantities.count(pieces.stream().mapToLong(Piece::keys).sum(), "key");
+                        Quantities.count(pieces.stream().mapToLong(Piece::keys).sum(), "key")
+                                + (pieces.stream().anyMatch(Piece::holdsChanges) ? " and changes" : "");
                 BulkWriter writer = new BulkWriter(ReadBack.of(allOwners));
                 new RestoreWriter(
                                 forWrites(cluster, buckets, changed),

@@ -77,7 +77,7 @@ public final class IndexText {
         return skipped == 0
                 ? Optional.empty()
                 : Optional.of("the build of " + each + " skipped " + Quantities.count(skipped, "key")
-                        + ", because the value was not JSON, or a field was missing or had another type: "
+                        + ", which only the index lacks. The value was not JSON, or a field was missing or had another type: "
                         + IndexSpec.fields(each.index()));
     }
 }

@@ -65,6 +65,7 @@ final class SnapshotTaking {
 
     /** With --unsafe, moves that outlast the wait do not prevent the snapshot. */
     private boolean hasGivenUpWaiting;
+
     private String causeOfRepetition = "";
 
     SnapshotTaking(Order order, AdminConnection admin, GlobalOptions options, Consumer<String> progress) {
@@ -180,7 +181,8 @@ final class SnapshotTaking {
                         "no node has given a part, so no snapshot was taken:" + SnapshotNames.lines(attempt.absent()),
                         "correct that, and run the command again");
             }
-            SnapshotNodes.Answers<FinishSnapshotResponse> answers = attempt.finish(order.unsafe() && (hasGivenUpWaiting || !moves(cluster)));
+            SnapshotNodes.Answers<FinishSnapshotResponse> answers =
+                    attempt.finish(order.unsafe() && (hasGivenUpWaiting || !moves(cluster)));
             if (!SnapshotAttempt.isRejection(answers)) {
                 return taken(answers, attempt.absent());
             }

@@ -84,7 +84,8 @@ class CopyWritesTest {
 
     @Test
     void aSetThatMustKeepTheLimitsStaysOneWrite() {
-        List<Sibling> held = IntStream.range(0, 1001).mapToObj(n -> item("old" + n, 50)).toList();
+        List<Sibling> held =
+                IntStream.range(0, 1001).mapToObj(n -> item("old" + n, 50)).toList();
 
         assertThat(updates(List.of(item("new", 50)), held, false)).hasSize(1);
     }

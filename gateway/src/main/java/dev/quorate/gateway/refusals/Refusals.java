@@ -36,8 +36,11 @@ public final class Refusals {
 
     /** The log gets only the reason, since a message may quote a key. */
     private static Refusal of(Refusal.Kind kind, QuorateException failure) {
-        return new Refusal(
-                kind, failure.reason().name(), failure.getMessage() + " [" + failure.reason() + "]", failure);
+        // The SDK advises a new client, which here is the gateway.
+        String message = failure.reason() == QuorateException.Reason.CLUSTER_MISMATCH
+                ? "the gateway has met a node of another cluster than at its start; if the cluster was replaced or restored, restart the gateway"
+                : failure.getMessage();
+        return new Refusal(kind, failure.reason().name(), message + " [" + failure.reason() + "]", failure);
     }
 
     /** False for the failures that the SDK reports by itself, and for those of a node that serves no key at all. */

@@ -162,7 +162,8 @@ public final class SdkStore implements Store {
                 return Decided.STORED;
             }
             if (Refusals.unwrapped(failure) instanceof QuorateException refused && !refused.outcomeUnknown()) {
-                if (refused.reason() == QuorateException.Reason.PRECONDITION_FAILED || (namesAbsence && lagsBehindLevel(refused))) {
+                if (refused.reason() == QuorateException.Reason.PRECONDITION_FAILED
+                        || (namesAbsence && lagsBehindLevel(refused))) {
                     return Decided.CONFLICT;
                 }
                 String limit = refused.details().get("limit");
@@ -176,7 +177,8 @@ public final class SdkStore implements Store {
 
     /** The node of the read has told an absence, so this one is about to hear of level 12. Only a cluster without transactions names a bucket id. */
     private static boolean lagsBehindLevel(QuorateException refused) {
-        return refused.reason() == QuorateException.Reason.NOT_BUILT && !refused.details().containsKey("bucket_id");
+        return refused.reason() == QuorateException.Reason.NOT_BUILT
+                && !refused.details().containsKey("bucket_id");
     }
 
     private record SdkRead(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.sdk.QuorateException;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,5 +23,13 @@ class RefusalsTest {
     void aRefusalByARunningNodeCountsAsItsAnswer(QuorateException.Reason reason, boolean counts) {
         assertThat(Refusals.isFromRunningNode(new CompletionException(QuorateException.of(reason, "why", false))))
                 .isEqualTo(counts);
+    }
+
+    @Test
+    void anotherClusterAsksForARestartOfTheGateway() {
+        assertThat(Refusals.of(
+                        QuorateException.of(QuorateException.Reason.CLUSTER_MISMATCH, "make a new client", false)))
+                .hasMessageContaining("restart the gateway")
+                .hasMessageNotContaining("new client");
     }
 }

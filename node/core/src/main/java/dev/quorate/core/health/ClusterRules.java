@@ -73,7 +73,9 @@ final class ClusterRules {
         if (nodes.isEmpty()) {
             return Stream.empty();
         }
-        String ifLost = nodes.size() == 1 ? "run '" + Remedies.givingUp(nodes.get(0), ring) + "'." : "replace it.";
+        String ifLost = nodes.size() == 1
+                ? "start an empty node at its address, or run '" + Remedies.givingUp(nodes.get(0), ring) + "'."
+                : "replace it.";
         return Stream.of(problem.about(nodes)
                 .saying(problem.text() + " If its machine is lost, " + ifLost)
                 .withEffect(effectOfAbsences()));

@@ -1,5 +1,6 @@
 package dev.quorate.server.tls;
 
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -76,6 +77,11 @@ public final class Handshakes {
         }
         return message.replace("NotAfter:", "the caller's certificate expired at")
                 .replace("NotBefore:", "the caller's certificate is valid only from");
+    }
+
+    /** Whether the caller has closed during the handshake. Until it has keys, its alert is not encrypted, and so too short for BoringSSL. */
+    static boolean isAbandoned(Throwable thrown) {
+        return thrown instanceof ClosedChannelException || innermost(thrown).contains("BAD_PACKET_LENGTH");
     }
 
     /** The message of the innermost cause, in the operator's words where it is the usual one. */

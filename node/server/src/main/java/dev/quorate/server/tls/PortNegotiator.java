@@ -19,7 +19,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.internal.tcnative.SSL;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
-import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
@@ -119,7 +118,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
             var unused = handler.handshakeFuture().addListener(handshake -> {
                 if (handshake.isSuccess()) {
                     identify(Handshakes.chainOf(handler.engine().getSession()), channel, connection, contexts);
-                } else if (!(handshake.cause() instanceof ClosedChannelException)) {
+                } else if (!Handshakes.isAbandoned(handshake.cause())) {
                     security.refused(
                             connection, "the TLS handshake failed: " + Handshakes.whyRefused(handshake.cause()));
                 }

@@ -27,12 +27,17 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -164,6 +169,28 @@ class TlsNodeTest {
         assertThatThrownBy(() -> health(tls.to(nodes.node(1).peerAddress(), authority, foreign)))
                 .matches(refusal -> ConnectionEnd.isUnavailable(refusal)
                         || refusal.getMessage().startsWith("PERMISSION_DENIED"));
+    }
+
+    /** As a client does that has tried two nodes, and keeps the faster. Its alert is not encrypted, since it has no keys yet. */
+    @Test
+    @Order(5)
+    void aHandshakeThatItsClientGivesUpIsNoRefusal() throws Exception {
+        SSLEngine client = SSLContext.getDefault().createSSLEngine();
+        client.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), hello);
+        Address port = nodes.node(1).clientAddress();
+        try (Socket socket = new Socket(port.host(), port.port())) {
+            socket.getOutputStream().write(hello.array(), 0, hello.position());
+            assertThat(socket.getInputStream().read()).as("a handshake record").isEqualTo(22);
+            socket.getOutputStream().write(HexFormat.of().parseHex("15030300020100"));
+            socket.getInputStream().readAllBytes();
+        }
+        assertThatThrownBy(() -> health(tls.to(port, authority, authority.issueNode(List.of("a"), Instant.EPOCH))))
+                .matches(ConnectionEnd::isUnavailable);
+
+        eventually(() -> assertThat(folder.resolve("n1/audit.jsonl")).content().contains("1970"));
+        assertThat(folder.resolve("n1/audit.jsonl")).content().doesNotContain("BAD_PACKET_LENGTH");
     }
 
     @Test

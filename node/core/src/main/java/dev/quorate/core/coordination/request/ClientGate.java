@@ -246,7 +246,9 @@ public final class ClientGate {
                 callAgeMillis(write),
                 write.backfill(),
                 write.absentSince(),
-                value != null && write.allowsOversize() && local.node().ring().state().allows(Feature.OVERSIZE_COPIES));
+                value != null
+                        && write.allowsOversize()
+                        && local.node().ring().state().allows(Feature.OVERSIZE_COPIES));
     }
 
     /** No delete is refused for it. Without it, readers still learn the time of the delete (rules.md A26). */
