@@ -257,7 +257,7 @@ class WholeTransactionsTest {
         Run refused = on(source, "export --bucket carts");
         assertThat(refused.exitCode()).isEqualTo(6);
         assertThat(refused.out()).isEmpty();
-        assertThat(refused.err()).contains("could hold a part of a transaction");
+        assertThat(refused.err()).contains("could hold a part of a transaction", "--allow-partial-transactions");
         assertThat(on(source, "export --bucket carts --allow-partial-transactions")
                         .exitCode())
                 .isZero();

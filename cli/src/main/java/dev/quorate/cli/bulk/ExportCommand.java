@@ -187,7 +187,7 @@ public final class ExportCommand extends KvctlCommand {
             throw new CommandFailure(
                     failure.exitCode(),
                     failure.text() + "\n" + (file.equals("-") ? "the output is incomplete" : file + " was not created"),
-                    "remove the cause, and export again",
+                    failure.nextStepBefore("export again"),
                     failure);
         }
         text.flush();

@@ -74,7 +74,7 @@ final class RowWriters implements AutoCloseable {
             throw new CommandFailure(
                     expected.exitCode(),
                     expected.text(),
-                    "remove the cause, and run the same command again, which is safe",
+                    expected.nextStepBefore("run the same command again, which is safe"),
                     expected);
         }
         if (first != null) {

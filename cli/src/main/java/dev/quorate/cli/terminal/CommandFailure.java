@@ -106,6 +106,11 @@ public final class CommandFailure extends RuntimeException {
         return nextStep;
     }
 
+    /** What the user can do before this repetition. */
+    public String nextStepBefore(String repetition) {
+        return (nextStep == null ? "remove the cause, and " : nextStep + "; then ") + repetition;
+    }
+
     /** Never null: every constructor takes a message. */
     public String text() {
         String message = getMessage();
