@@ -62,7 +62,7 @@ class CopyWritesTest {
                 updates(List.of(item("shorter", 50), item("longer", 50)), held).get(0);
 
         assertThat(update.getRemoveList().stream().map(ByteString::toStringUtf8))
-                .containsExactlyInAnyOrder("gone", "shorter");
+                .containsExactly("shorter", "gone");
     }
 
     @Test
