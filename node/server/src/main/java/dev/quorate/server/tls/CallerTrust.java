@@ -10,26 +10,28 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /** Accepts the callers of one authority at a listening port, as the JDK does, but also by the cluster's time. */
 final class CallerTrust extends X509ExtendedTrustManager {
     private final Authority authority;
+    private final Port port;
     private final CertificateTime time;
 
-    CallerTrust(Authority authority, CertificateTime time) {
+    CallerTrust(Authority authority, Port port, CertificateTime time) {
         this.authority = authority;
+        this.port = port;
         this.time = time;
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        time.checkAtEither(now -> authority.trustManagerAt(now).checkClientTrusted(chain, type));
+        time.check(port, now -> authority.trustManagerAt(now).checkClientTrusted(chain, type));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        time.checkAtEither(now -> authority.trustManagerAt(now).checkClientTrusted(chain, type, socket));
+        time.check(port, now -> authority.trustManagerAt(now).checkClientTrusted(chain, type, socket));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        time.checkAtEither(now -> authority.trustManagerAt(now).checkClientTrusted(chain, type, engine));
+        time.check(port, now -> authority.trustManagerAt(now).checkClientTrusted(chain, type, engine));
     }
 
     @Override

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The times by which certificates are judged: that of the machine's clock, and the cluster's. They differ while the node has set its clock aside. Either
- * may then be the right one, since a node that was suspended learns the cluster's time only over a connection. So a certificate is accepted if it is valid
- * at one of them, and the node's own is valid at both. For any thread.
+ * may then be the right one, since a node that was suspended learns the cluster's time only over a connection. So a peer's certificate is accepted if it
+ * is valid at one of them, and the node's own is valid at both. That of a client must not have ended by the cluster's time. For any thread.
  */
 final class CertificateTime implements InstantSource {
     /** Judges a certificate at one time. */
@@ -52,16 +52,22 @@ final class CertificateTime implements InstantSource {
         return agreed.isAfter(own) ? agreed : own;
     }
 
-    /** @throws CertificateException if the certificate passes at neither time */
-    void checkAtEither(Judgement judgement) throws CertificateException {
+    /** The earliest time at which a certificate counts at that port. Once it has ended by this time, its connections end. */
+    Instant earliestFor(Port port) {
+        return port == Port.PEER ? earlier() : instant();
+    }
+
+    /** @throws CertificateException if the certificate passes at no time that counts at that port */
+    void check(Port port, Judgement judgement) throws CertificateException {
         Instant own = machine.instant();
         Instant agreed = ofCluster(own);
+        if (agreed.equals(own) || (port != Port.PEER && own.isBefore(agreed))) {
+            judgement.at(agreed);
+            return;
+        }
         try {
             judgement.at(own);
         } catch (CertificateException refused) {
-            if (agreed.equals(own)) {
-                throw refused;
-            }
             judgement.at(agreed);
         }
     }

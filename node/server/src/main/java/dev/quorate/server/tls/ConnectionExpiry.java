@@ -31,8 +31,8 @@ final class ConnectionExpiry {
         this.channel = channel;
         this.connection = connection;
         this.end = end;
-        this.time = tls.time()::earlier;
-        this.longestWait = tls.expiryInterval();
+        this.time = () -> tls.time().earliestFor(connection.port);
+        this.longestWait = tls.clock().expiryInterval();
         long noticeMillis = Math.min(millisUntil(end) / 5, LONGEST_NOTICE.toMillis());
         this.due = noticeMillis < SHORTEST_NOTICE.toMillis()
                 ? end

@@ -58,8 +58,8 @@ final class CurrentTls {
         return time;
     }
 
-    Duration expiryInterval() {
-        return clock.expiryInterval();
+    CertificateClock clock() {
+        return clock;
     }
 
     TlsContexts contexts() {

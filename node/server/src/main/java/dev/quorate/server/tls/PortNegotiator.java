@@ -131,7 +131,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                 return;
             }
             try {
-                tls.time().checkAtEither(now -> {
+                tls.time().check(port, now -> {
                     Validity validity = contexts.validityOf(chain, port, now);
                     security.connections().identified(connection, contexts.callerOf(chain, port, now), validity, now);
                     ConnectionExpiry.watch(channel, connection, validity.end(), tls);

@@ -54,7 +54,7 @@ final class TlsContexts {
         this.members = new Trust(
                 own.ofMembers(), time, (chain, now) -> own.kindOf(Subject.of(chain.get(0))) == Caller.Kind.NODE);
         this.toMembers = client(members, true);
-        this.forClients = server(own.authority());
+        this.forClients = server(own.authority(), Port.CLIENT);
         Authority all = own.authority();
         for (ClusterLink link : links) {
             try {
@@ -70,7 +70,7 @@ final class TlsContexts {
             }
         }
         this.withLinks = all;
-        this.forPeers = linked.isEmpty() ? forClients : server(all);
+        this.forPeers = server(all, Port.PEER);
     }
 
     static Authority authorityOf(ClusterLink link) throws PemException {
@@ -167,9 +167,9 @@ final class TlsContexts {
         return new Caller(true, numbers.isEmpty() ? Caller.Kind.NONE : Caller.Kind.LINKED, subject.name(), numbers);
     }
 
-    private SslContext server(Authority trusted) {
+    private SslContext server(Authority trusted, Port port) {
         return build(GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
-                .trustManager(new CallerTrust(trusted, time))
+                .trustManager(new CallerTrust(trusted, port, time))
                 // A resumed session shows the certificate that it began with. BoringSSL issues no tickets here, but the
                 // JDK's TLS does.
                 .sessionTimeout(1)

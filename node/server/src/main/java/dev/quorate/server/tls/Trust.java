@@ -40,7 +40,7 @@ final class Trust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        time.checkAtEither(now -> checkNode(chain, now));
+        time.check(Port.PEER, now -> checkNode(chain, now));
     }
 
     private void checkNode(X509Certificate[] chain, Instant now) throws CertificateException {

@@ -3,6 +3,7 @@ package dev.quorate.server.app;
 import static dev.quorate.server.app.LocalNodes.awaitNodes;
 import static dev.quorate.server.tls.TestCertificates.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -35,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Connections end with their certificates, which must disturb neither clients nor operators. A connection lasts until its certificate has ended both by
- * the machine's clock and by the cluster's time. So the machine's clock stands in the past here, and a certificate ends when a test moves that clock.
+ * Connections end with their certificates, which must disturb neither clients nor operators. The machine's clock stands two days in the past here, and a
+ * certificate ends when a test moves that clock.
  */
 class CertificateRenewalTest {
     private static final String TLS =
@@ -68,7 +69,10 @@ class CertificateRenewalTest {
     }
 
     private void start(int count) throws Exception {
-        CertificateClock clock = new CertificateClock(() -> now, BETWEEN_LOOKS, BETWEEN_LOOKS);
+        start(count, new CertificateClock(() -> now, BETWEEN_LOOKS, BETWEEN_LOOKS, false));
+    }
+
+    private void start(int count, CertificateClock clock) throws Exception {
         nodes = LocalNodes.start(
                 folder, count, TLS + "replicas: 2\nloops: " + LOOPS + "\n", LocalNodes.TIMING.with(clock));
     }
@@ -120,6 +124,22 @@ class CertificateRenewalTest {
         awaitNodes().until(() -> streams.stream().allMatch(CompletableFuture::isDone));
         assertThat(streams)
                 .allMatch(stream -> ConnectionEnd.isUnavailable(stream.join().asRuntimeException()));
+    }
+
+    @Test
+    void aClockThatIsBehindAdmitsAPeerButNoClientWhoseCertificateHasExpired() throws Exception {
+        start(1, new CertificateClock(() -> now, BETWEEN_LOOKS, BETWEEN_LOOKS, true));
+        awaitNodes("the node knows the cluster's time")
+                .until(() -> nodes.metric(1, "quorate_tls_certificate_expires_seconds")
+                        <= Authority.NODE_LIFE.minusDays(2).toSeconds());
+        Address clientPort = nodes.node(1).clientAddress();
+
+        assertThat(watch(tls.to(clientPort, authority, lasting))).isNotDone();
+        assertThat(watch(showingBrief(nodes.node(1).peerAddress()))).isNotDone();
+        assertThatThrownBy(() -> HealthGrpc.newBlockingStub(showingBrief(clientPort))
+                        .check(HealthCheckRequest.getDefaultInstance()))
+                .matches(ConnectionEnd::isUnavailable);
+        awaitNodes().until(() -> nodes.metric(1, "quorate_tls_connections_refused_total") > 0);
     }
 
     private ManagedChannel showingBrief(Address port) {

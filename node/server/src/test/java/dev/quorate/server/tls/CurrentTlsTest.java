@@ -40,6 +40,7 @@ class CurrentTlsTest {
 
     private Instant now = Instant.now();
     private final Authority authority = Authority.create(now.minus(Duration.ofDays(100)));
+    private final CertificateClock clock = new CertificateClock(() -> now, Duration.ZERO, Duration.ZERO, true);
 
     @TempDir
     Path folder;
@@ -69,9 +70,8 @@ class CurrentTlsTest {
 
     @Test
     void aNameThatDnsGivesOnlyAfterTheStartEntersTheCertificateOnce() throws Exception {
-        CurrentTls tls = new CurrentTls(
-                settingsOf("advertise: 192.0.2.7\njoin: {seeds: [192.0.2.1]}\ntls: " + OWN),
-                new CertificateClock(() -> now, Duration.ZERO, Duration.ZERO));
+        CurrentTls tls =
+                new CurrentTls(settingsOf("advertise: 192.0.2.7\njoin: {seeds: [192.0.2.1]}\ntls: " + OWN), clock);
         Credential first = presented(tls);
         tls.look();
         assertThat(presented(tls)).isEqualTo(first);
@@ -118,6 +118,19 @@ class CurrentTlsTest {
 
         pass(tls, Duration.ofDays(-daysAhead));
         assertThat(presented(tls).end()).isBefore(ofCluster.plus(Duration.ofDays(31)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {365, -365})
+    void theConnectionsOfClientsEndByTheClustersTime(int daysAhead) throws Exception {
+        CertificateTime time = open(OWN).time();
+        Instant ofCluster = now;
+        time.clusterHas(ofCluster);
+        now = now.plus(Duration.ofDays(daysAhead));
+
+        assertThat(List.of(time.earliestFor(Port.CLIENT), time.earliestFor(Port.ADMIN)))
+                .allSatisfy(each -> assertThat(each).isBetween(ofCluster, ofCluster.plus(Duration.ofDays(1))));
+        assertThat(time.earliestFor(Port.PEER)).isBefore(now.plusSeconds(1));
     }
 
     @Test
@@ -391,7 +404,7 @@ class CurrentTlsTest {
     }
 
     private CurrentTls open(String tls) throws Exception {
-        return new CurrentTls(settings(tls), new CertificateClock(() -> now, Duration.ZERO, Duration.ZERO));
+        return new CurrentTls(settings(tls), clock);
     }
 
     private NodeSettings settings(String tls) throws Exception {
