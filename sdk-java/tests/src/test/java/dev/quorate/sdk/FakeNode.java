@@ -6,34 +6,16 @@ import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
-import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
-import dev.quorate.proto.kv.v1.DeleteRequest;
-import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
-import dev.quorate.proto.kv.v1.GetResponse;
-import dev.quorate.proto.kv.v1.GetTopologyRequest;
-import dev.quorate.proto.kv.v1.GetTopologyResponse;
-import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
-import dev.quorate.proto.kv.v1.PutRequest;
-import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.QueryIndexRequest;
-import dev.quorate.proto.kv.v1.QueryIndexResponse;
 import dev.quorate.proto.kv.v1.QueryRequest;
-import dev.quorate.proto.kv.v1.QueryResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.ScanRequest;
-import dev.quorate.proto.kv.v1.ScanResponse;
-import dev.quorate.proto.kv.v1.Sibling;
-import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
-import dev.quorate.proto.kv.v1.TransactGetRequest;
-import dev.quorate.proto.kv.v1.TransactGetResponse;
 import dev.quorate.proto.kv.v1.TransactWriteRequest;
-import dev.quorate.proto.kv.v1.TransactWriteResponse;
-import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.testing.FreePorts;
 import io.grpc.Contexts;
@@ -48,23 +30,18 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.math.BigInteger;
 import java.net.InetSocketAddress;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -112,6 +89,7 @@ final class FakeNode {
     final FakeCluster cluster;
     final String id;
     final FakeStore store = new FakeStore();
+    final FakeAnswers answers = new FakeAnswers(this);
     final Collection<Received> received = new ConcurrentLinkedQueue<>();
     final Collection<PipelineRequest.Operation> operations = new ConcurrentLinkedQueue<>();
     final Collection<ScanRequest> scans = new ConcurrentLinkedQueue<>();
@@ -201,8 +179,6 @@ final class FakeNode {
     private final AtomicInteger streamsOpened = new AtomicInteger();
     volatile String greetsAsCluster;
 
-    private final AtomicLong sequence = new AtomicLong();
-    private final Map<ByteString, FakeStore.Written> known = new HashMap<>();
     private final List<StreamObserver<PipelineResponse>> streams = new CopyOnWriteArrayList<>();
     private final List<StreamObserver<PipelineResponse>> frozen = new CopyOnWriteArrayList<>();
     private volatile Server server;
@@ -246,8 +222,8 @@ final class FakeNode {
                                 next);
                     }
                 })
-                .addService(new Kv())
-                .addService(new FakeTopologyService())
+                .addService(new FakeKvService(this))
+                .addService(new FakeTopologyService(this))
                 .build();
     }
 
@@ -297,9 +273,7 @@ final class FakeNode {
         kill();
         if (newBoot) {
             boot++;
-            synchronized (known) {
-                known.clear();
-            }
+            answers.forgetRequestIds();
         }
         server = build();
         start();
@@ -427,107 +401,10 @@ final class FakeNode {
         return new Reaction.Refuse(status(code, reason, "the node says " + reason, Map.of()));
     }
 
-    private Report report() {
-        return Report.newBuilder()
-                .setCoordinator(id)
-                .setAcknowledgements(2)
-                .setPrimaries(2)
-                .setRequired(2)
-                .addNodes("n1")
-                .addNodes("n2")
-                .build();
-    }
-
-    private Received noteIndexQuery(QueryIndexRequest request) {
+    Received noteIndexQuery(QueryIndexRequest request) {
         indexQueries.add(request);
         return new Received(
                 "index query", request.getPageToken().toStringUtf8(), ByteString.EMPTY, ByteString.EMPTY, 0, false);
-    }
-
-    /** The index lists the keys that begin with its first operand, and its token is the last key. */
-    private QueryIndexResponse indexPage(QueryIndexRequest request) {
-        QueryResponse page = store.page(QueryRequest.newBuilder()
-                .setBucket(request.getBucket())
-                .setPrefix(request.getEqual(0))
-                .setAfter(request.hasAfter() ? request.getAfter().getKey() : request.getPageToken())
-                .setLimit(request.getLimit())
-                .build());
-        QueryIndexResponse.Builder answer = QueryIndexResponse.newBuilder().setNextPageToken(page.getResumeAfter());
-        return (request.getCountOnly()
-                        ? answer.setCount(page.getEntriesCount())
-                        : answer.addAllEntries(page.getEntriesList()))
-                .build();
-    }
-
-    private QueryResponse withFittingSiblings(QueryResponse whole) {
-        QueryResponse.Builder page = whole.toBuilder();
-        for (ScanResponse.Entry.Builder entry : page.getEntriesBuilderList()) {
-            if (entry.getSiblingsCount() > siblingsPerAnswer) {
-                List<Sibling> some = List.copyOf(entry.getSiblingsList().subList(0, siblingsPerAnswer));
-                entry.clearSiblings()
-                        .addAllSiblings(some)
-                        .setContext(FakeStore.contextOf(some))
-                        .setPartial(true);
-            }
-        }
-        return page.build();
-    }
-
-    private GetResponse get(GetRequest request) {
-        FakeStore.Read read = store.read(key(request.getBucket(), request.getKey()));
-        List<Sibling> siblings = read.siblings().stream()
-                .map(sibling -> expireTime == null
-                        ? sibling
-                        : sibling.toBuilder().setExpireTime(expireTime).build())
-                .map(sibling -> sibling.toBuilder().setVersion(readVersion).build())
-                .toList();
-        if (siblings.size() > siblingsPerAnswer) {
-            List<Sibling> some = siblings.subList(0, siblingsPerAnswer);
-            return GetResponse.newBuilder()
-                    .addAllSiblings(some)
-                    .setContext(FakeStore.contextOf(some))
-                    .setReport(report())
-                    .setPartial(true)
-                    .build();
-        }
-        ByteString context = read.context();
-        return GetResponse.newBuilder()
-                .addAllSiblings(siblings)
-                .setContext(context)
-                .setReport(report())
-                .build();
-    }
-
-    private static FakeStore.ObjectKey key(String bucket, ByteString key) {
-        return new FakeStore.ObjectKey(bucket.isEmpty() ? "default" : bucket, key);
-    }
-
-    /** Empty when the condition does not hold. */
-    private Optional<FakeStore.Written> write(
-            String bucket, ByteString rawKey, Optional<ByteString> value, ByteString context, WriteOptions options) {
-        FakeStore.ObjectKey key = key(bucket, rawKey);
-        synchronized (known) {
-            FakeStore.Written before = known.get(options.getRequestId());
-            if (before != null) {
-                return Optional.of(before);
-            }
-            if (options.getIfAbsent() && !context.isEmpty()) {
-                throw new IllegalArgumentException("a condition that nothing is there, and a context of something");
-            }
-            if (options.getIfAbsent() && store.hasValue(key)) {
-                return Optional.empty();
-            }
-            if (options.getIfCurrent() && store.hasUnseenValue(key, context)) {
-                return Optional.empty();
-            }
-            String dot = "%s.%d.%06d".formatted(id, boot, sequence.incrementAndGet());
-            boolean plain = context.isEmpty() || (options.getCarried() && cluster.plainWrites);
-            FakeStore.Written written =
-                    store.write(key, value.orElse(null), context, plain && options.getAttempt() <= 1, dot);
-            known.put(options.getRequestId(), written);
-            cluster.replicate(this, key);
-            return Optional.of(written);
-        }
     }
 
     private static Received received(GetRequest get) {
@@ -539,29 +416,17 @@ final class FakeNode {
                 kind, key.toStringUtf8(), context, options.getRequestId(), options.getAttempt(), options.getIfAbsent());
     }
 
-    private Received noteCommit(TransactWriteRequest request) {
+    Received noteCommit(TransactWriteRequest request) {
         commits.add(request);
         String key = request.getActions(0).getKey().toStringUtf8();
         return new Received("commit", key, ByteString.EMPTY, request.getRequestId(), 0, false);
     }
 
-    /** Nothing is stored. Each action gets its place as its version, from 1. */
-    private static TransactWriteResponse resultsOf(TransactWriteRequest request) {
-        TransactWriteResponse.Builder response = TransactWriteResponse.newBuilder();
-        for (int place = 1; place <= request.getActionsCount(); place++) {
-            response.addResultsBuilder().setVersion(place);
-        }
-        return response.build();
-    }
-
-    private static final Status STARTING =
+    static final Status STARTING =
             status(Code.UNAVAILABLE, "NODE_STARTING", "the node is recovering the log", Map.of());
 
-    private static final Status PRECONDITION_FAILED =
-            status(Code.FAILED_PRECONDITION, "PRECONDITION_FAILED", "the key has a value", Map.of());
-
     /** Fills in the outcome; empty when there shall be none. */
-    private Optional<PipelineResponse.Outcome.Builder> perform(PipelineRequest.Operation operation) {
+    Optional<PipelineResponse.Outcome.Builder> perform(PipelineRequest.Operation operation) {
         Received request = switch (operation.getOpCase()) {
             case GET -> received(operation.getGet());
             case PUT ->
@@ -621,28 +486,7 @@ final class FakeNode {
             breakStreams();
             return Optional.empty();
         }
-        switch (operation.getOpCase()) {
-            case GET -> outcome.setGet(get(operation.getGet()));
-            case PUT -> put(operation.getPut(), outcome);
-            case DELETE -> delete(operation.getDelete(), outcome);
-            case UPDATE_SET ->
-                outcome.setUpdateSet(UpdateSetResponse.newBuilder().setReport(report()));
-            case INCREMENT ->
-                outcome.getIncrementBuilder().setValue(operation.getIncrement().getAmount());
-            case QUERY -> outcome.setQuery(withFittingSiblings(store.page(operation.getQuery())));
-            case QUERY_INDEX -> outcome.setQueryIndex(indexPage(operation.getQueryIndex()));
-            case TRANSACT_WRITE -> outcome.setTransactWrite(resultsOf(operation.getTransactWrite()));
-            case TRANSACT_GET -> {
-                for (TransactGetRequest.Item item : operation.getTransactGet().getItemsList()) {
-                    outcome.getTransactGetBuilder()
-                            .addResponses(get(GetRequest.newBuilder()
-                                    .setBucket(item.getBucket())
-                                    .setKey(item.getKey())
-                                    .build()));
-                }
-            }
-            case OP_NOT_SET -> throw new IllegalArgumentException("not faked");
-        }
+        answers.serve(operation, outcome);
         if (chosen instanceof Reaction.ServeInSilence) {
             return Optional.empty();
         }
@@ -653,302 +497,87 @@ final class FakeNode {
         return Optional.of(outcome);
     }
 
-    private void put(PutRequest put, PipelineResponse.Outcome.Builder outcome) {
-        write(put.getBucket(), put.getKey(), Optional.of(put.getValue()), put.getContext(), put.getOptions())
-                .ifPresentOrElse(
-                        written -> {
-                            PutResponse.Builder response = PutResponse.newBuilder()
-                                    .setContext(written.context())
-                                    .setReport(report());
-                            if (cluster.type == BucketType.BUCKET_TYPE_LINEARIZABLE) {
-                                response.setVersion(sequence.get());
-                            }
-                            if (put.getOptions().getIfAbsent()
-                                    || put.getOptions().getIfCurrent()) {
-                                judge(key(put.getBucket(), put.getKey()), response.getReportBuilder());
-                            }
-                            if (put.getOptions().getReturnSiblings()) {
-                                FakeStore.Read read = store.read(key(put.getBucket(), put.getKey()));
-                                response.addAllSiblings(read.siblings()).setContext(read.context());
-                            }
-                            putReport.accept(response.getReportBuilder());
-                            outcome.setPut(response);
-                        },
-                        () -> outcome.setError(PRECONDITION_FAILED));
-    }
-
-    private void judge(FakeStore.ObjectKey key, Report.Builder report) {
-        if (rival != null) {
-            store.write(
-                    key,
-                    ByteString.copyFromUtf8(rival),
-                    ByteString.EMPTY,
-                    false,
-                    "rival." + sequence.incrementAndGet());
-            cluster.replicate(this, key);
+    StreamObserver<PipelineRequest> openStream(StreamObserver<PipelineResponse> responses) {
+        if (!readsRequests) {
+            ((io.grpc.stub.ServerCallStreamObserver<PipelineResponse>) responses).disableAutoRequest();
         }
-        report.setContested(rival != null).setAlone(rival == null);
-    }
-
-    /** Filters after it has cut the page, so that pages may be empty. A token is the last hash of its page. */
-    private ScanResponse page(ScanRequest request) {
-        // As in a real node's token: a version and a signature.
-        String tokenHeader = "01" + "00".repeat(16);
-        TreeMap<String, FakeStore.ObjectKey> byHash = new TreeMap<>();
-        for (FakeStore.ObjectKey key : store.keys(request.getBucket())) {
-            long[] hash = cluster.hash(key.bucket(), key.key());
-            byHash.put("%016x%016x".formatted(hash[0], hash[1]), key);
+        int loop = loops == 0 || ignoresSourcePorts ? 0 : SOURCE_PORT.get() / 2 % loops;
+        loopOfStream.put(responses, loop);
+        routings.add(String.valueOf(ROUTING.get()));
+        streamsOpened.incrementAndGet();
+        streams.add(responses);
+        if (starting) {
+            responses.onError(StatusProto.toStatusException(STARTING));
+        } else if (greets) {
+            var unused = greetsAfter.thenRun(() -> send(
+                    responses,
+                    message()
+                            .clearEpoch()
+                            .setGreeting(PipelineResponse.Greeting.newBuilder()
+                                    .setNode(greetsAsNode == null ? id : greetsAsNode)
+                                    .setBoot(boot)
+                                    .setLoops(loops)
+                                    .setLoop(loop)
+                                    .setPings(true)
+                                    .setTransactions(streamsTransactions)
+                                    .setQueries(streamsQueries)
+                                    .setClusterId(greetsAsCluster)
+                                    .setEpoch(cluster.epoch))
+                            .build()));
         }
-        String first = HexFormat.of().formatHex(request.getFirstHash().toByteArray());
-        String last = request.getLastHash().isEmpty()
-                ? "g"
-                : HexFormat.of().formatHex(request.getLastHash().toByteArray());
-        ScanResponse.Builder page = ScanResponse.newBuilder();
-        int left = request.getPageSize() == 0 ? 1000 : request.getPageSize();
-        String resumed = HexFormat.of().formatHex(request.getPageToken().toByteArray());
-        String from = resumed.isEmpty() ? first : resumed.substring(tokenHeader.length());
-        for (var found : byHash.tailMap(from, true).entrySet()) {
-            FakeStore.ObjectKey key = found.getValue();
-            boolean inRange =
-                    found.getKey().compareTo(first) >= 0 && found.getKey().compareTo(last) <= 0;
-            if (inRange && key.key().startsWith(request.getPrefix())) {
-                ScanResponse.Entry.Builder entry = page.addEntriesBuilder().setKey(key.key());
-                if (!request.getKeysOnly()) {
-                    FakeStore.Read read = store.read(key);
-                    entry.addAllSiblings(read.siblings()).setContext(read.context());
+        return new StreamObserver<>() {
+            private CompletableFuture<?> answered = CompletableFuture.completedFuture(null);
+
+            @Override
+            public void onNext(PipelineRequest batch) {
+                if (batch.getOperationsCount() == 0) {
+                    if (!frozen.contains(responses) && (!withholdsPongs || (frozenLoop >= 0 && frozenLoop != loop))) {
+                        send(responses, pong());
+                    }
+                    pings.incrementAndGet();
+                    return;
                 }
-            }
-            if (--left == 0) {
-                BigInteger next = new BigInteger(found.getKey(), 16).add(BigInteger.ONE);
-                return page.setNextPageToken(ByteString.fromHex(tokenHeader + "%032x".formatted(next)))
-                        .build();
-            }
-        }
-        return page.build();
-    }
-
-    private void delete(DeleteRequest delete, PipelineResponse.Outcome.Builder outcome) {
-        write(delete.getBucket(), delete.getKey(), Optional.empty(), delete.getContext(), delete.getOptions())
-                .ifPresentOrElse(
-                        written -> outcome.setDelete(DeleteResponse.newBuilder()
-                                .setContext(written.context())
-                                .setReport(report())),
-                        () -> outcome.setError(PRECONDITION_FAILED));
-    }
-
-    private final class Kv extends KvServiceGrpc.KvServiceImplBase {
-        @Override
-        public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> responses) {
-            if (!readsRequests) {
-                ((io.grpc.stub.ServerCallStreamObserver<PipelineResponse>) responses).disableAutoRequest();
-            }
-            int loop = loops == 0 || ignoresSourcePorts ? 0 : SOURCE_PORT.get() / 2 % loops;
-            loopOfStream.put(responses, loop);
-            routings.add(String.valueOf(ROUTING.get()));
-            streamsOpened.incrementAndGet();
-            streams.add(responses);
-            if (starting) {
-                responses.onError(StatusProto.toStatusException(STARTING));
-            } else if (greets) {
-                var unused = greetsAfter.thenRun(() -> send(
-                        responses,
-                        message()
-                                .clearEpoch()
-                                .setGreeting(PipelineResponse.Greeting.newBuilder()
-                                        .setNode(greetsAsNode == null ? id : greetsAsNode)
-                                        .setBoot(boot)
-                                        .setLoops(loops)
-                                        .setLoop(loop)
-                                        .setPings(true)
-                                        .setTransactions(streamsTransactions)
-                                        .setQueries(streamsQueries)
-                                        .setClusterId(greetsAsCluster)
-                                        .setEpoch(cluster.epoch))
-                                .build()));
-            }
-            return new StreamObserver<>() {
-                private CompletableFuture<?> answered = CompletableFuture.completedFuture(null);
-
-                @Override
-                public void onNext(PipelineRequest batch) {
-                    if (batch.getOperationsCount() == 0) {
-                        if (!frozen.contains(responses)
-                                && (!withholdsPongs || (frozenLoop >= 0 && frozenLoop != loop))) {
-                            send(responses, pong());
-                        }
-                        pings.incrementAndGet();
-                        return;
+                messages.incrementAndGet();
+                largestMessage.accumulateAndGet(batch.getSerializedSize(), Math::max);
+                PipelineResponse.Builder answer = message();
+                CompletableFuture<?> due = CompletableFuture.completedFuture(null);
+                for (PipelineRequest.Operation operation : batch.getOperationsList()) {
+                    if (loops > 0 && operation.hasGet()) {
+                        readAtLoop
+                                .computeIfAbsent(loop, first -> new ConcurrentLinkedQueue<>())
+                                .add(operation.getGet().getKey().toStringUtf8());
                     }
-                    messages.incrementAndGet();
-                    largestMessage.accumulateAndGet(batch.getSerializedSize(), Math::max);
-                    PipelineResponse.Builder answer = message();
-                    CompletableFuture<?> due = CompletableFuture.completedFuture(null);
-                    for (PipelineRequest.Operation operation : batch.getOperationsList()) {
-                        if (loops > 0 && operation.hasGet()) {
-                            readAtLoop
-                                    .computeIfAbsent(loop, first -> new ConcurrentLinkedQueue<>())
-                                    .add(operation.getGet().getKey().toStringUtf8());
-                        }
-                        Reaction before = lastReaction;
-                        perform(operation).ifPresent(answer::addOutcomes);
-                        if (lastReaction != before && lastReaction instanceof Reaction.Delay late) {
-                            due = late.until();
-                        } else if (lastReaction instanceof Reaction.Refuse refusal
-                                && !refusal.until().isDone()) {
-                            due = refusal.until();
-                        }
-                    }
-                    if (!due.isDone()) {
-                        PipelineResponse late = answer.build();
-                        answered = CompletableFuture.allOf(answered, due.thenRun(() -> send(responses, late)));
-                        return;
-                    }
-                    if (answer.getOutcomesCount() > 0 && streams.contains(responses)) {
-                        send(responses, answer.build());
+                    Reaction before = lastReaction;
+                    perform(operation).ifPresent(answer::addOutcomes);
+                    if (lastReaction != before && lastReaction instanceof Reaction.Delay late) {
+                        due = late.until();
+                    } else if (lastReaction instanceof Reaction.Refuse refusal
+                            && !refusal.until().isDone()) {
+                        due = refusal.until();
                     }
                 }
-
-                @Override
-                public void onError(Throwable broken) {
-                    streams.remove(responses);
+                if (!due.isDone()) {
+                    PipelineResponse late = answer.build();
+                    answered = CompletableFuture.allOf(answered, due.thenRun(() -> send(responses, late)));
+                    return;
                 }
-
-                @Override
-                public void onCompleted() {
-                    streams.remove(responses);
-                    if (!frozen.contains(responses)) {
-                        var unused = answered.thenRun(responses::onCompleted);
-                    }
+                if (answer.getOutcomesCount() > 0 && streams.contains(responses)) {
+                    send(responses, answer.build());
                 }
-            };
-        }
-
-        @Override
-        public void get(GetRequest request, StreamObserver<GetResponse> response) {
-            unary(PipelineRequest.Operation.newBuilder().setGet(request), response, PipelineResponse.Outcome::getGet);
-        }
-
-        @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> response) {
-            unary(PipelineRequest.Operation.newBuilder().setPut(request), response, PipelineResponse.Outcome::getPut);
-        }
-
-        @Override
-        public void delete(DeleteRequest request, StreamObserver<DeleteResponse> response) {
-            unary(
-                    PipelineRequest.Operation.newBuilder().setDelete(request),
-                    response,
-                    PipelineResponse.Outcome::getDelete);
-        }
-
-        @Override
-        public void scan(ScanRequest request, StreamObserver<ScanResponse> response) {
-            scans.add(request);
-            Reaction chosen = reaction.apply(new Received("scan", "", ByteString.EMPTY, ByteString.EMPTY, 0, false));
-            if (chosen instanceof Reaction.Refuse refusal) {
-                response.onError(StatusProto.toStatusException(refusal.status()));
-            } else if (!(chosen instanceof Reaction.Silence)) {
-                response.onNext(page(request));
-                response.onCompleted();
             }
-        }
 
-        @Override
-        public void changes(ChangesRequest request, StreamObserver<ChangesResponse> response) {
-            feed.accept(request, response);
-        }
-
-        @Override
-        public void queryIndex(QueryIndexRequest request, StreamObserver<QueryIndexResponse> response) {
-            if (reaction.apply(noteIndexQuery(request)) instanceof Reaction.Refuse refusal) {
-                response.onError(StatusProto.toStatusException(refusal.status()));
-            } else {
-                response.onNext(indexPage(request));
-                response.onCompleted();
+            @Override
+            public void onError(Throwable broken) {
+                streams.remove(responses);
             }
-        }
 
-        @Override
-        public void query(QueryRequest request, StreamObserver<QueryResponse> response) {
-            if (!knowsQueries) {
-                super.query(request, response);
-                return;
-            }
-            queries.add(request);
-            Reaction chosen = reaction.apply(new Received(
-                    "query", request.getAfter().toStringUtf8(), ByteString.EMPTY, ByteString.EMPTY, 0, false));
-            if (chosen instanceof Reaction.Refuse refusal) {
-                response.onError(StatusProto.toStatusException(refusal.status()));
-            } else if (!(chosen instanceof Reaction.Silence)) {
-                QueryResponse page = withFittingSiblings(store.page(request));
-                response.onNext(
-                        counts && request.getCountOnly()
-                                ? page.toBuilder()
-                                        .clearEntries()
-                                        .setCount(countedPerKey * page.getEntriesCount())
-                                        .build()
-                                : page);
-                response.onCompleted();
-            }
-        }
-
-        @Override
-        public void transactWrite(TransactWriteRequest request, StreamObserver<TransactWriteResponse> response) {
-            unaryTransactions.incrementAndGet();
-            Reaction chosen = reaction.apply(noteCommit(request));
-            Runnable commit = () -> {
-                response.onNext(resultsOf(request));
-                response.onCompleted();
-            };
-            if (chosen instanceof Reaction.Refuse refusal) {
-                response.onError(StatusProto.toStatusException(refusal.status()));
-            } else if (chosen instanceof Reaction.Delay late) {
-                var unused = late.until().thenRun(commit);
-            } else if (!(chosen instanceof Reaction.Silence)) {
-                commit.run();
-            }
-        }
-
-        @Override
-        public void transactGet(TransactGetRequest request, StreamObserver<TransactGetResponse> response) {
-            unaryTransactions.incrementAndGet();
-            unary(
-                    PipelineRequest.Operation.newBuilder().setTransactGet(request),
-                    response,
-                    PipelineResponse.Outcome::getTransactGet);
-        }
-
-        private <A> void unary(
-                PipelineRequest.Operation.Builder operation,
-                StreamObserver<A> response,
-                Function<PipelineResponse.Outcome, A> answer) {
-            perform(operation.build()).ifPresent(outcome -> {
-                if (outcome.hasError()) {
-                    response.onError(StatusProto.toStatusException(outcome.getError()));
-                } else {
-                    response.onNext(answer.apply(outcome.build()));
-                    response.onCompleted();
+            @Override
+            public void onCompleted() {
+                streams.remove(responses);
+                if (!frozen.contains(responses)) {
+                    var unused = answered.thenRun(responses::onCompleted);
                 }
-            });
-        }
-    }
-
-    private final class FakeTopologyService extends TopologyServiceGrpc.TopologyServiceImplBase {
-        @Override
-        public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> response) {
-            GetTopologyResponse.Builder answer = GetTopologyResponse.newBuilder();
-            if (greets && request.getKnownEpoch() != cluster.epoch) {
-                answer.setTopology(cluster.topology());
             }
-            topologiesAsked.incrementAndGet();
-            if (starting) {
-                response.onError(StatusProto.toStatusException(STARTING));
-            } else if (greets) {
-                var unused = tellsTopologyAfter.thenRun(() -> {
-                    response.onNext(answer.build());
-                    response.onCompleted();
-                });
-            }
-        }
+        };
     }
 }
