@@ -137,8 +137,7 @@ public record Bucket(
     }
 
     public Bucket {
-        Check.argument(
-                name.matches("[A-Za-z0-9._-]{1,64}"), "bucket name '%s' is not 1 to 64 of A-Z a-z 0-9 . _ -", name);
+        Check.argument(Names.isValid(name), "bucket name '%s' is not 1 to 64 of A-Z a-z 0-9 . _ -", name);
         Check.argument(id >= 1, "bucket '%s': id %d is below 1", name, id);
         Check.argument(n >= 1 && n <= 16, "bucket '%s': n %d is not 1 to 16", name, n);
         Check.argument(r >= 1 && r <= n, "bucket '%s': r %d is not 1 to n %d", name, r, n);

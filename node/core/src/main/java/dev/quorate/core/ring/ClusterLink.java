@@ -27,7 +27,7 @@ public record ClusterLink(String name, String clusterId, int number, List<String
 
     public ClusterLink {
         addresses = List.copyOf(addresses);
-        Check.argument(name.matches("[A-Za-z0-9._-]{1,64}"), "a link's name must be 1 to 64 of A-Z a-z 0-9 . _ -");
+        Check.argument(Names.isValid(name), "a link's name must be 1 to 64 of A-Z a-z 0-9 . _ -");
         Check.argument(clusterId.length() <= 255, "a cluster id of %d characters", clusterId.length());
         Check.argument(number >= 0 && number < Integer.MAX_VALUE, "cluster number %d is out of range", number);
         Check.argument(

@@ -30,8 +30,7 @@ public record Index(
     public static final Bytes SEPARATOR = Bytes.utf8("/");
 
     public Index {
-        Check.argument(
-                name.matches("[A-Za-z0-9._-]{1,64}"), "index name '%s' is not 1 to 64 of A-Z a-z 0-9 . _ -", name);
+        Check.argument(Names.isValid(name), "index name '%s' is not 1 to 64 of A-Z a-z 0-9 . _ -", name);
         Check.argument(
                 partition.size() <= MAX_FIELDS && sort.size() <= MAX_FIELDS,
                 "index '%s': it may have %d partition fields and as many sort fields, not %d and %d",
