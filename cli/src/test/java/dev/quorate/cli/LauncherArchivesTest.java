@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @StartsProcesses
 class LauncherArchivesTest extends LauncherChecks {
     @Test
+    @Tag("full")
     void aClassArchiveThatDoesNotFitIsMadeAgain() throws Exception {
         Path command = installed();
         run(command);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +110,7 @@ class SnapshotCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void givesUpOnARingThatKeepsChangingAndBlamesNoNode() {
         cluster.nodes.forEach(node -> node.ring = attempt -> 2 * attempt);
         cluster.node(2).ring = attempt -> 2 * attempt - 1;

@@ -79,6 +79,7 @@ class WholeTransactionsTest {
     }
 
     @Test
+    @Tag("full")
     void aBucketThatTurnsOutBusyIsScannedAgainAndItsFirstScanIsVoid() {
         atScan(16, () -> moveTo("b"));
 

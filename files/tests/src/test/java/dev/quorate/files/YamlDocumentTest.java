@@ -3,6 +3,7 @@ package dev.quorate.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ class YamlDocumentTest {
     }
 
     @Test
+    @Tag("full")
     void aFileOfDataIsRefusedBeforeItFillsTheHeap() {
         assertThatThrownBy(() -> YamlDocument.parse("a.yaml", "- 1\n".repeat(YamlDocument.MAX_VALUES)))
                 .isInstanceOf(FileLimitException.class)

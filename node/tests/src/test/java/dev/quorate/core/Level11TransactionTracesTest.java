@@ -31,9 +31,11 @@ import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All traces while runs are begun by their records, and those in which such runs meet named ones (M13). */
+@Tag("full")
 class Level11TransactionTracesTest extends TransactionTracesTest {
     @Override
     int level() {

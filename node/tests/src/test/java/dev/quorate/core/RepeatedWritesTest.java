@@ -21,6 +21,7 @@ import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -248,6 +249,7 @@ class RepeatedWritesTest {
     }
 
     @Test
+    @Tag("full")
     void ownersThatHaveDroppedCallsForRoomCannotTell() {
         OfferWorld world = new OfferWorld(BucketType.LATEST);
         world.without(List.of(world.c), () -> answer(world.begin(world.a, "v")));

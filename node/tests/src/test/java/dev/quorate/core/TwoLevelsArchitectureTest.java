@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,6 +57,7 @@ class TwoLevelsArchitectureTest {
     }
 
     @Test
+    @Tag("full")
     void noWorkaroundOutlivesTheFeatureThatItNames() throws IOException {
         String present =
                 Stream.of(Feature.class.getFields()).map(Field::getName).collect(Collectors.joining("|"));
@@ -66,6 +68,7 @@ class TwoLevelsArchitectureTest {
     }
 
     @Test
+    @Tag("full")
     void noLevelIsGivenAsANumber() throws IOException {
         assertThat(linesWith("[lL]evel(Of)?(\\(\\w*\\))? *([<>]=?|[=!]=) *[1-9]|(?<!OLDEST|LATEST)_LEVEL *= *\\d"))
                 .as("levels as numbers; ask for a Feature")
@@ -73,6 +76,7 @@ class TwoLevelsArchitectureTest {
     }
 
     @Test
+    @Tag("full")
     void noReleaseIsNamedByItsNumber() throws IOException {
         assertThat(linesWith("(?i)\\b(releases?|Quorate|kvctl|SDKs?)( \\w+){0,2} \\d+\\.\\d+\\.\\d+"))
                 .as("code for particular releases; name a Feature, or delete it")

@@ -83,6 +83,7 @@ class DarkSiteTest {
 
     /** With one replica, no key of another leader makes a walk go back. */
     @Test
+    @Tag("full")
     void theirRemindersGoTooWhileTheSiteIsDark() {
         link();
         Bucket single = bucket("single", 104, 1).withLocal(true);

@@ -53,6 +53,7 @@ class GivingUpTest extends UnattendedCluster {
     }
 
     @Test
+    @Tag("full")
     void anOperatorsReplacementCountsNoOwnerThatRefills() {
         found(5);
         work(20);
@@ -90,6 +91,7 @@ class GivingUpTest extends UnattendedCluster {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag("full")
     void aDamagedBlockHoldsUpNoAdmissionAfterARestart(int loops) {
         mostLoops = loops;
         found(3);
@@ -122,6 +124,7 @@ class GivingUpTest extends UnattendedCluster {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag("full")
     void aRestartTellsTheRefilledSlotsFromTheDamagedOnes(int loops) {
         mostLoops = loops;
         found(3);

@@ -58,6 +58,7 @@ class LinkedCounterTest {
     }
 
     @Test
+    @Tag("full")
     void aBaseWaitsUntilTheLinkedClusterHasItsLevel() {
         assertThat(valuesThereAroundItsUpgrade()).containsExactly(40L, 102L);
     }

@@ -10,6 +10,7 @@ import dev.quorate.gateway.refusals.Refusal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +143,7 @@ class SlowClientsTest {
         "UpdateItem, {\"ReturnValues\":\"\\u0041LL_OLD\"}, 40, 40",
         "UpdateItem, {\"ReturnValues\":\"UPDATED\\u005fOLD\"}, 40, 40"
     })
+    @Tag("full")
     void unreadItemsStayWithinTheLimitAndOnlyReadsRunTwice(String operation, String body, int minCalls, int maxCalls) {
         gateway.holdsCalls = true;
         List<Socket> clients = Stream.generate(gateway::client).limit(40).toList();

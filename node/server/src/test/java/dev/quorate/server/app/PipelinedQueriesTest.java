@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ class PipelinedQueriesTest {
     }
 
     @Test
+    @Tag("full")
     void aGetPassesLargePagesAndAllFitTheMessagesOfAPlainStub() {
         // A page also ends when its time is up, which a busy machine reaches before it is full.
         awaitNodes().until(() -> sizesOfLargePagesBesideAGet().stream().allMatch(entries -> entries >= 90));

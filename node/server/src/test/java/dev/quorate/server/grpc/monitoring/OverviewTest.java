@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OverviewTest {
@@ -171,6 +172,7 @@ class OverviewTest {
     }
 
     @Test
+    @Tag("full")
     void theHintsOfANodeAreALowerBoundWhileAnotherIsSilent() {
         report(1, ready().addUnreachable("n2").addUnreachable("n3").putHints("n3", 7));
         assertThat(picture().getNodes(2).getNote()).isEqualTo("Other nodes hold at least 7 hints for it.");

@@ -166,6 +166,7 @@ class DamagedRunsLawTest {
     }
 
     @Test
+    @Tag("full")
     void aDamagedBlockOfASmallRunSparesTheOtherKeysOfItsSpan() throws Exception {
         List<Path> files = writeRuns(new Random(1), 20_000, 20, 1, 0.001);
         destroyBlockOf(files, 1);
