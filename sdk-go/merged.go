@@ -23,6 +23,9 @@ const (
 // maxConcurrentDelay is half of the ten minutes for which all owners keep a tombstone.
 const maxConcurrentDelay = 5 * time.Minute
 
+// maxUpdateDelay is half of the least life of a removal, so that forgetting one puts no concurrent update in doubt.
+const maxUpdateDelay = time.Minute
+
 // No writer has generationName. The stamp of its removal is the generation of a counter.
 const generationName = "\x00"
 
@@ -190,7 +193,7 @@ func withDeletes(kind kvpb.MergedValue_Kind, siblings []*kvpb.Sibling, tombstone
 	for i, sibling := range siblings {
 		written := sibling.GetUpdateTime().AsTime()
 		if !written.Before(cutoff) {
-			values = append(values, stored[i])
+			values = append(values, withFormerDelete(kind, stored[i], siblings))
 		}
 		if written.Sub(deleteTime) <= maxConcurrentDelay {
 			concurrent = append(concurrent, sibling.GetValue())
@@ -200,6 +203,27 @@ func withDeletes(kind kvpb.MergedValue_Kind, siblings []*kvpb.Sibling, tombstone
 		return values
 	}
 	return append(values, unknownDelete(kind, uint64(deleteTime.UnixMicro()), concurrent))
+}
+
+// withFormerDelete raises the forgotten stamp of a value. In a map that was created again, that is the time of a
+// delete, which may also have removed names from a clock that is ahead.
+func withFormerDelete(kind kvpb.MergedValue_Kind, value []byte, siblings []*kvpb.Sibling) []byte {
+	if kind == kvpb.MergedValue_KIND_COUNTER || len(siblings) == 1 {
+		return value
+	}
+	v, err := mergeSiblings(kind, value)
+	if err != nil {
+		return value // The merge of all siblings reports it.
+	}
+	deleteTime := time.UnixMicro(int64(v.forgottenStamp))
+	var concurrent [][]byte
+	for _, sibling := range siblings {
+		if sibling.GetUpdateTime().AsTime().Sub(deleteTime) <= maxUpdateDelay {
+			concurrent = append(concurrent, sibling.GetValue())
+		}
+	}
+	// Protobuf merges messages that follow each other.
+	return slices.Concat(value, unknownDelete(kind, v.forgottenStamp, concurrent))
 }
 
 // withBirth returns the value of a sibling with its birth, and that time. It is zero for one that has no sums.

@@ -95,6 +95,19 @@ func TestAnUnknownDeleteDoubtsALaterStampUnlessTheMapBeganAfterIt(t *testing.T) 
 	}
 }
 
+func TestAMapThatBeganAfterADeleteDoubtsTheOlderMapsOfTheNextMinute(t *testing.T) {
+	const kind, ahead = kvpb.MergedValue_KIND_MAP, "080212090a017810d00f1a0176"
+	inDoubt := func(digits string, seconds int64) bool {
+		late := &kvpb.Sibling{Value: fromHex(t, digits), UpdateTime: &timestamppb.Timestamp{Seconds: seconds}}
+		state, err := mergeSiblings(kind, withDeletes(kind, []*kvpb.Sibling{{Value: fromHex(t, "080218e807")}, late}, nil)...)
+		noError(t, err)
+		return len(state.inDoubt) > 0
+	}
+	expectEqual(t, inDoubt(ahead, 60), true)
+	expectEqual(t, inDoubt(ahead, 61), false)
+	expectEqual(t, inDoubt(ahead+"18e807", 60), false)
+}
+
 func TestADeleteDoubtsNoNewValueThatIsWrittenOverFiveMinutesLater(t *testing.T) {
 	deleted := &kvpb.Tombstones{LatestTime: timestamppb.New(time.UnixMilli(1))}
 	tombstone := &kvpb.Sibling{Value: fromHex(t, "080312050a01001001"), UpdateTime: deleted.GetLatestTime()}

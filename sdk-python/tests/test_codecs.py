@@ -85,6 +85,14 @@ class MapTest(unittest.TestCase):
             state = merged.join(quorate.MAP.kind, [value, merged.unknown_delete(quorate.MAP.kind, 1000, [value])])
             self.assertEqual(state.in_doubt, in_doubt)
 
+    def test_a_map_that_began_after_a_delete_doubts_the_older_maps_of_the_next_minute(self) -> None:
+        ahead = "080212090a017810d00f1a0176"
+        for digits, seconds, in_doubt in ((ahead, 60, {"x"}), (ahead, 61, set()), (ahead + "18e807", 60, set())):
+            answer = pb.GetResponse()
+            answer.siblings.add(value=from_hex("080218e807"))
+            answer.siblings.add(value=from_hex(digits)).update_time.seconds = seconds
+            self.assertEqual(merged.join(quorate.MAP.kind, with_deletes(quorate.MAP, answer)).in_doubt, in_doubt)
+
     def test_a_delete_doubts_no_new_value_that_is_written_over_five_minutes_later(self) -> None:
         def in_doubt(codec: Any, digits: str, seconds: int, tombstone: str = "") -> bool:
             answer = pb.GetResponse()

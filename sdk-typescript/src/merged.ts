@@ -8,6 +8,8 @@ const BYTES_PER_REMOVAL = 16;
 const MIN_REMOVAL_LIFE_MICROS = 120_000_000;
 /** Half of the ten minutes for which all owners keep a tombstone. */
 const MAX_CONCURRENT_DELAY_MICROS = 300_000_000;
+/** Half of the least life of a removal, so that forgetting one puts no concurrent update in doubt. */
+const MAX_UPDATE_DELAY_MICROS = 60_000_000;
 /** No writer has this name. The stamp of its removal is the generation of a counter. */
 const GENERATION = '\0';
 /** Nor this one. Its stamp is MAX_STAMP less the time of a counter's first write, so a merge keeps the earliest. */
@@ -130,7 +132,9 @@ export function toMerge(
   stored: readonly Written[],
   deleteMicros: number | undefined,
 ): Uint8Array[] {
-  const siblings = kind === MergedValue_Kind.COUNTER ? stored.map(withBirth) : stored;
+  const siblings = stored.map((sibling) =>
+    kind === MergedValue_Kind.COUNTER ? withBirth(sibling) : withFormerDelete(kind, sibling, stored),
+  );
   const births = siblings.flatMap(({ birthMicros }) => birthMicros ?? []);
   const cutoff = births.length > 0 ? Math.min(...births) - MAX_CONCURRENT_DELAY_MICROS : 0;
   const writtenUntil = (last: number) =>
@@ -138,6 +142,24 @@ export function toMerge(
   if (deleteMicros === undefined || deleteMicros < cutoff) return writtenUntil(Infinity);
   const concurrent = writtenUntil(deleteMicros + MAX_CONCURRENT_DELAY_MICROS);
   return [...writtenUntil(Infinity), unknownDelete(kind, deleteMicros, concurrent)];
+}
+
+/**
+ * Raises the forgotten stamp. In a map that was created again, it is the time of a delete, which may also have removed
+ * names from a clock that is ahead.
+ */
+function withFormerDelete(kind: MergedValue_Kind, sibling: Written, all: readonly Written[]): Written {
+  if (all.length === 1) return sibling;
+  try {
+    const { forgottenMicros } = mergeSiblings(kind, [sibling.value]);
+    const concurrent = all
+      .filter(({ micros }) => micros - forgottenMicros <= MAX_UPDATE_DELAY_MICROS)
+      .map(({ value }) => value);
+    // Protobuf merges messages that follow each other.
+    return { ...sibling, value: Buffer.concat([sibling.value, unknownDelete(kind, forgottenMicros, concurrent)]) };
+  } catch {
+    return sibling; // The merge of all siblings reports it.
+  }
 }
 
 function withBirth({ value, micros }: Written): Written {

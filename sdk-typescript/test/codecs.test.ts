@@ -47,6 +47,20 @@ void test('an unknown delete doubts a later stamp, unless the map began after it
   assert.deepEqual(inDoubt(fromHex(`${ahead}18e807`)), new Set());
 });
 
+void test('a map that began after a delete doubts the older maps of the next minute', () => {
+  const ahead = '080212090a017810d00f1a0176';
+  const sibling = (digits: string, seconds: bigint) => ({
+    value: fromHex(digits),
+    versionId: '',
+    updateTime: { seconds, nanos: 0 },
+  });
+  const inDoubt = (digits: string, seconds: bigint) =>
+    mergeSiblings(map.kind, withDeletes(map, [sibling('080218e807', 0n), sibling(digits, seconds)], undefined)).inDoubt;
+  assert.deepEqual(inDoubt(ahead, 60n), new Set(['x']));
+  assert.deepEqual(inDoubt(ahead, 61n), new Set());
+  assert.deepEqual(inDoubt(`${ahead}18e807`, 60n), new Set());
+});
+
 void test('a delete doubts no new value that is written over five minutes later', () => {
   const at = (seconds: number) => ({ seconds: BigInt(seconds), nanos: 1_000_000 });
   const sibling = (digits: string, seconds: number) => ({

@@ -12,6 +12,7 @@ MAX_REMOVAL_BYTES = 4096
 REMOVAL_OVERHEAD_BYTES = 16
 MIN_REMOVAL_LIFE_MICROS = 120_000_000
 MAX_CONCURRENT_DELAY_MICROS = 300_000_000  # Half of the ten minutes for which all owners keep a tombstone.
+MAX_UPDATE_DELAY_MICROS = 60_000_000  # Half of the least life of a removal, so that forgetting one puts no concurrent update in doubt.
 GENERATION = "\0"  # No writer has this name. The stamp of its removal is the generation of a counter.
 BIRTH = "\1"  # Nor this one. The stamp of its removal is MAX_STAMP less the time of a counter's first write, so a merge keeps the earliest.
 MAX_STAMP = 2**53 - 1
@@ -100,6 +101,8 @@ def with_deletes(kind: Kind, siblings: Sequence[pb.Sibling], tombstones: pb.Tomb
             births.append(birth)
     cutoff = min(births, default=0) - MAX_CONCURRENT_DELAY_MICROS
     values = [value for micros, value in written if micros >= cutoff]
+    if kind != pb.MergedValue.KIND_COUNTER and len(values) > 1:
+        values = [_with_former_delete(kind, value, written) for value in values]
     deleted = _micros(tombstones.latest_time.seconds, tombstones.latest_time.nanos)
     if tombstones.HasField("latest_time") and deleted >= cutoff:
         concurrent = [value for micros, value in written if micros - deleted <= MAX_CONCURRENT_DELAY_MICROS]
@@ -109,6 +112,16 @@ def with_deletes(kind: Kind, siblings: Sequence[pb.Sibling], tombstones: pb.Tomb
 
 def _micros(seconds: int, nanos: int) -> int:
     return seconds * 1_000_000 + nanos // 1000
+
+
+def _with_former_delete(kind: Kind, sibling: bytes, written: Iterable[tuple[int, bytes]]) -> bytes:
+    """Raises the forgotten stamp. That of a map that was created again is the time of a delete, which may have removed later stamps."""
+    try:
+        deleted = join(kind, [sibling]).forgotten_stamp
+    except DecodeError, ValueError:
+        return sibling  # The merge of all siblings reports it.
+    concurrent = [value for micros, value in written if micros - deleted <= MAX_UPDATE_DELAY_MICROS]
+    return sibling + unknown_delete(kind, deleted, concurrent)  # Protobuf merges messages that follow each other.
 
 
 def _with_birth(counter: bytes, written_micros: int) -> tuple[bytes, int | None]:

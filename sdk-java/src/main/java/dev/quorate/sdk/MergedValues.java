@@ -29,6 +29,9 @@ final class MergedValues {
     /** Half of the ten minutes for which all owners keep a tombstone. */
     private static final Duration MAX_CONCURRENT_DELAY = Duration.ofMinutes(5);
 
+    /** Half of the least life of a removal, so that forgetting one puts no concurrent update in doubt. */
+    private static final Duration MAX_UPDATE_DELAY = Duration.ofMinutes(1);
+
     /** No writer has this name. The stamp of its removal is the generation of a counter. */
     private static final String GENERATION = "\0";
 
@@ -132,8 +135,9 @@ final class MergedValues {
     /** Adds the delete of which an answer has only the time, and the birth of a counter. It leaves out the deletes from long before that birth. */
     static List<MergedValue> toMerge(
             MergedValue.Kind kind, List<Sibling<MergedValue>> stored, @Nullable Instant deleteTime) {
-        List<Sibling<MergedValue>> siblings =
-                stored.stream().map(MergedValues::withBirth).toList();
+        List<Sibling<MergedValue>> siblings = stored.stream()
+                .map(sibling -> isCounter(kind) ? withBirth(sibling) : withFormerDelete(sibling, stored))
+                .toList();
         Instant cutoff = siblings.stream()
                 .map(Sibling::value)
                 .filter(MergedValues::hasSums)
@@ -147,6 +151,18 @@ final class MergedValues {
                     kind, deleteTime, writtenBetween(cutoff, deleteTime.plus(MAX_CONCURRENT_DELAY), siblings)));
         }
         return values;
+    }
+
+    /** The forgotten stamp of a map that was created again is the time of its delete, which may also have removed names from a clock that is ahead. */
+    private static Sibling<MergedValue> withFormerDelete(Sibling<MergedValue> sibling, List<Sibling<MergedValue>> all) {
+        if (all.size() == 1) {
+            return sibling;
+        }
+        MergedValue value = sibling.value();
+        Instant time = Instant.EPOCH.plus(value.getForgottenStamp(), ChronoUnit.MICROS);
+        MergedValue delete =
+                unknownDelete(value.getKind(), time, writtenBetween(Instant.MIN, time.plus(MAX_UPDATE_DELAY), all));
+        return new Sibling<>(join(List.of(value, delete)), sibling.versionId(), sibling.updateTime());
     }
 
     private static boolean hasSums(MergedValue value) {

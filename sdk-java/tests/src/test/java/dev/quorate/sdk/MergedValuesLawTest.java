@@ -124,6 +124,24 @@ class MergedValuesLawTest {
     }
 
     @Test
+    void aMapThatBeganAfterADeleteDoubtsTheOlderMapsOfTheNextMinute() {
+        Instant time = Instant.ofEpochMilli(1);
+        MergedValue deleted = MergedValues.unknownDelete(EMPTY.getKind(), time, List.of());
+        Sibling<MergedValue> created =
+                new Sibling<>(MergedValues.changed(deleted, Set.of(), Map.of("new", "v"), 1500), "c", time);
+        for (MergedValue base : List.of(EMPTY, deleted)) {
+            for (int seconds : new int[] {0, 60, 61}) {
+                MergedValue ahead = MergedValues.changed(base, Set.of(), Map.of("x", "v"), 2000);
+                List<Sibling<MergedValue>> siblings =
+                        List.of(created, new Sibling<>(ahead, "a", time.plusSeconds(seconds)));
+
+                assertThat(MergedValues.inDoubt(MergedValues.toMerge(EMPTY.getKind(), siblings, null)))
+                        .isEqualTo(base.equals(EMPTY) && seconds <= 60 ? Set.of("x") : Set.of());
+            }
+        }
+    }
+
+    @Test
     void aDeleteDoubtsNoNewValueThatIsWrittenOverFiveMinutesLater() {
         MergedValue.Kind kind = MergedValue.Kind.KIND_COUNTER;
         MergedValue counter =
