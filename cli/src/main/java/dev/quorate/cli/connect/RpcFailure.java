@@ -280,7 +280,8 @@ final class RpcFailure extends Exception {
                 "accept plaintext with --ca none, and no token or certificate; or give the node a tls setting";
             case NODE_CERTIFICATE ->
                 "check that --ca is this cluster's CA, and use an address that the node advertises";
-            case REFUSED -> "check that --ca and --certificate belong to this cluster; the node's log has the cause";
+            case REFUSED ->
+                "check that --ca and --certificate belong to this cluster, and that this machine's clock is right; the node's log has the cause";
         };
         RpcFailure failure = notConnected(endpoint, "connect: " + tls.text(), nextStep, e);
         failure.withoutTls = tls.kind() == TlsFailure.Kind.NODE_WITHOUT_TLS;

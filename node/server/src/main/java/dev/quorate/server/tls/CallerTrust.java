@@ -7,7 +7,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Accepts the callers of one authority at a listening port, as the JDK does, but also by the cluster's time. */
+/** Accepts the callers of one authority at a listening port, as the JDK does, but at the times that {@link CertificateTime} chooses. */
 final class CallerTrust extends X509ExtendedTrustManager {
     private final Authority authority;
     private final Port port;

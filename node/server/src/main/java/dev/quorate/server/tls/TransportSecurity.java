@@ -144,7 +144,7 @@ public final class TransportSecurity implements AutoCloseable {
         }
     }
 
-    /** Lets certificates be judged by the cluster's time too, so that a wrong clock does not cut this node off. Call once, on the first loop. */
+    /** Lets certificates be judged by the cluster's time, so that a wrong clock neither cuts this node off nor admits an expired client. Call once, on the first loop. */
     public void followTime(Clock cluster) {
         if (tls != null && tls.clock().followsCluster()) {
             tls.time().clusterHas(Instant.ofEpochMilli(cluster.wallMillis()));

@@ -130,7 +130,7 @@ class CurrentTlsTest {
 
         assertThat(List.of(time.earliestFor(Port.CLIENT), time.earliestFor(Port.ADMIN)))
                 .allSatisfy(each -> assertThat(each).isBetween(ofCluster, ofCluster.plus(Duration.ofDays(1))));
-        assertThat(time.earliestFor(Port.PEER)).isBefore(now.plusSeconds(1));
+        assertThat(time.earliestFor(Port.PEER)).isBefore((daysAhead < 0 ? now : ofCluster).plus(Duration.ofDays(1)));
     }
 
     @Test
