@@ -120,6 +120,7 @@ class TransactionMistakesTest {
                 () -> new Level11TransactionTracesTest().aBegunCommitWhoseOutcomeHasExpiredInANewRecordEndsUnknown()),
         M14_KEYS_COUNT_ONLY_UNTIL_THE_ANSWER(() -> new TransactionQueueTest().keysCountUntilTheyAreResolved()),
         M14_ONE_KEY_FILLS_THE_LOOP(() -> new TransactionQueueTest().aBusyKeyHoldsUpNoOtherTransaction()),
+        M14_THE_LIMIT_IGNORES_THE_LAG(() -> new TransactionQueueTest().fewerKeysStartWhileTheNodesLag()),
         M14_KEYS_COUNT_FOR_EVER(() -> new TransactionQueueTest().keysWhoseOwnerNeverAnswersStopCounting()),
         P15_ANY_ABSENCE_MEETS_THE_CONDITION(() -> new AbsenceTracesTest().aKeyThatCameAndWentHasAnotherAbsence()),
         P15_A_PUT_TAKES_ANY_ABSENCE(() -> new AbsenceTracesTest().aDelayedCreationDoesNotUndoADelete()),

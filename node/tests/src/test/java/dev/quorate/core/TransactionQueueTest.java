@@ -10,6 +10,7 @@ import static dev.quorate.core.TransactionWorld.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.coordination.transaction.TransactionCoordinator;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.Failure;
@@ -22,7 +23,9 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.Capacity;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +71,31 @@ class TransactionQueueTest {
         fill();
         world.nodes.pass(ConsensusWorld.TIMEOUT);
         answerOf(world.commit(D, "t", TRANSFER));
+    }
+
+    @Test
+    void fewerKeysStartWhileTheNodesLag() {
+        world.park(D, Decide.class);
+        Set<Key> locked = watchLocks();
+        messagesTake(Duration.ofMillis(60));
+        fill();
+        world.nodes.pass(Duration.ofSeconds(1));
+        assertThat(locked).hasSize(2 * KEYS);
+
+        messagesTake(Duration.ZERO);
+        assertThat(locked).hasSize(TransactionCoordinator.MAX_KEYS_UNDER_WAY);
+    }
+
+    @Test
+    void aFrozenNodeLowersNoLimit() {
+        world.park(D, Decide.class);
+        world.nodes.lose(message -> message.to().number() == ConsensusWorld.C);
+        world.nodes.pass(Duration.ofSeconds(3));
+        Set<Key> locked = watchLocks();
+        fill();
+        world.nodes.pass(Duration.ofSeconds(1));
+
+        assertThat(locked).hasSize(TransactionCoordinator.MAX_KEYS_UNDER_WAY);
     }
 
     @Test
@@ -135,6 +163,23 @@ class TransactionQueueTest {
         KeyAction[] twice = Collections.nCopies(KEYS, put("x", "1")).toArray(KeyAction[]::new);
         IntStream.range(0, 20).forEach(id -> failureOf(world.send(D, "twice" + id, TIMEOUT, twice)));
         answerOf(world.commit(D, "t", TRANSFER));
+    }
+
+    /** The keys for which a lock is sent from now on. */
+    private Set<Key> watchLocks() {
+        Set<Key> locked = new HashSet<>();
+        world.nodes.refuse(message -> {
+            if (message.request() instanceof PeerRequest.TakeStep take && take.step() instanceof Lock) {
+                locked.add(take.key());
+            }
+            return false;
+        });
+        return locked;
+    }
+
+    private void messagesTake(Duration time) {
+        world.nodes.messagesTake(time, time.plusMillis(1));
+        world.nodes.pass(Duration.ofSeconds(4));
     }
 
     /** Starts transactions with keys of their own until one would wait. */

@@ -102,6 +102,7 @@ public final class Coordinator {
     private final QueryPages queryPages;
     private final SpanPages spanPages;
     private final Forwarder forwarder;
+    private final FitnessMonitor monitor;
     private final OwnerRanking ranking;
     private final QuietOwners quietOwners;
     private final ValueCompression compression;
@@ -133,6 +134,7 @@ public final class Coordinator {
         LocalDatacenter datacenter = new LocalDatacenter(node.self(), node.ring());
         this.ledger = new RequestLedger(local.keyspace(), local.versions(), node.clock(), node.metrics());
         this.quorums = new QuorumSizes(local, datacenter);
+        this.monitor = monitor;
         this.ranking = new OwnerRanking(node, monitor);
         this.quietOwners = new QuietOwners(node, ranking);
         this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes, datacenter);
@@ -258,7 +260,7 @@ public final class Coordinator {
      * @param own the keys of a transaction may belong to other shards
      */
     public TransactionCoordinator forTransactions(OwnNode own) {
-        return new TransactionCoordinator(local, gate, capacity, forwarder, registers, own);
+        return new TransactionCoordinator(local, gate, capacity, forwarder, registers, own, monitor);
     }
 
     /** Creates the coordinator of change feeds, which reads keys as this one does. */

@@ -137,6 +137,11 @@ public final class FitnessMonitor {
         return syncs.waitingNanos() >= HANGING_NANOS;
     }
 
+    /** The average wait for this loop or for a majority of its peers, as when their processors are busy. Disks and distances do not count. */
+    public long congestionNanos() {
+        return Math.max(delays.pauseNanos(), delays.networkNanos());
+    }
+
     long diskNanos() {
         return delays.diskNanos();
     }

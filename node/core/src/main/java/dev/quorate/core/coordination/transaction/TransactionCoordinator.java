@@ -3,6 +3,7 @@ package dev.quorate.core.coordination.transaction;
 import dev.quorate.core.coordination.linearizable.RegisterCoordinator;
 import dev.quorate.core.coordination.request.ClientGate;
 import dev.quorate.core.coordination.request.Forwarder;
+import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.TransactionAnswer;
 import dev.quorate.core.operation.Failure;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
 
 /** The transactions that one event loop coordinates, whichever nodes and shards have their keys. Confined to the event loop. */
 public final class TransactionCoordinator {
-    /** A transaction starts only while fewer keys are under way. */
+    /** A transaction starts only while fewer keys are under way. Congestion lowers that limit. */
     public static final int MAX_KEYS_UNDER_WAY = 1024;
 
     // Used by all attempts.
@@ -41,7 +42,8 @@ public final class TransactionCoordinator {
             Capacity capacity,
             Forwarder forwarder,
             RegisterCoordinator registers,
-            OwnNode own) {
+            OwnNode own,
+            FitnessMonitor monitor) {
         this.local = local;
         this.gate = gate;
         this.capacity = capacity;
@@ -52,7 +54,8 @@ public final class TransactionCoordinator {
         this.pause = new TransactionPause(
                 local.node(),
                 capacity,
-                new TransactionQueue(local.node(), capacity, local.config().defaultTimeout()));
+                new TransactionQueue(
+                        local.node(), capacity, monitor, local.config().defaultTimeout()));
         registers.settleWith(settlement::settle);
         Metrics metrics = local.node().metrics();
         this.committed = metrics.counter(

@@ -1,10 +1,12 @@
 package dev.quorate.core.coordination.transaction;
 
+import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientTransaction;
 import dev.quorate.core.operation.ClientTransaction.KeyAction;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -29,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class TransactionQueue {
     static final int MAX_LOAD_PERCENT = 50;
 
-    private static final int MAX_WEIGHT_OF_KEY = TransactionCoordinator.MAX_KEYS_UNDER_WAY / 4;
+    private static final int MIN_KEY_LIMIT = 256;
+
+    /** Those that want one key get a part of the loop's limit. */
+    private static final int PARTS_OF_LIMIT = 4;
 
     /** A transaction that wants to start. Exactly one of its methods is called. */
     interface QueuedTransaction {
@@ -48,9 +53,10 @@ final class TransactionQueue {
 
     private final NodeContext node;
     private final Capacity capacity;
+    private final FitnessMonitor monitor;
     private final Duration maxCounted;
     private final Metrics.Counter refused;
-    private final Line ofLoop = new Line(TransactionCoordinator.MAX_KEYS_UNDER_WAY);
+    private final Line ofLoop = new Line(1);
     // Equal keys of different buckets share a line. Only used for look-ups: its order is never visible.
     private final Map<LineName, Line> ofKeys = new HashMap<>();
     /** Transactions that have ended, and whose lines are still to move on. Those that start then may end at once. */
@@ -59,15 +65,28 @@ final class TransactionQueue {
     private int waiting;
 
     /** @param maxCounted keys count no longer than this, so that a dead owner does not stop all transactions */
-    TransactionQueue(NodeContext node, Capacity capacity, Duration maxCounted) {
+    TransactionQueue(NodeContext node, Capacity capacity, FitnessMonitor monitor, Duration maxCounted) {
+        this.monitor = monitor;
         this.capacity = capacity;
         this.node = node;
         this.maxCounted = maxCounted;
+        // The limit may have risen.
+        monitor.onTick(ofLoop::moveOn);
         Metrics metrics = node.metrics();
         this.refused = metrics.counter(
                 "transactions_refused_total", "Transactions refused before their start: too many keys under way");
         metrics.gauge("transaction_keys", "Keys of the transactions under way", () -> ofLoop.weight);
+        metrics.gauge("transaction_key_limit", "Keys under way at which further transactions wait", this::keyLimit);
         metrics.gauge("transactions_waiting", "Transactions that wait for their start", () -> waiting);
+    }
+
+    /**
+     * The lag of busy nodes grows with the keys under way. Above the noise, their peers take them for late in turn, and send steps to other owners. Those
+     * become rivals for each key, which adds to the load.
+     */
+    private long keyLimit() {
+        long nanos = Math.max(OwnerOrder.FLOOR_NANOS, monitor.congestionNanos());
+        return Math.max(MIN_KEY_LIMIT, TransactionCoordinator.MAX_KEYS_UNDER_WAY * OwnerOrder.FLOOR_NANOS / nanos);
     }
 
     void add(ClientTransaction request, Duration timeout, QueuedTransaction transaction) {
@@ -94,19 +113,23 @@ final class TransactionQueue {
     }
 
     /** Transactions pass whenever the limit is not reached, so that a heavy one is not starved. */
-    private static final class Line {
-        private final int maxWeight;
+    private final class Line {
+        private final int divisor;
         private @Nullable Set<TransactionPlace> places;
         private int weight;
         /** Whether a transaction has waited for too long since the line was last empty. */
         private boolean standing;
 
-        Line(int maxWeight) {
-            this.maxWeight = maxWeight;
+        Line(int divisor) {
+            this.divisor = divisor;
+        }
+
+        boolean isEmpty() {
+            return places == null || places.isEmpty();
         }
 
         boolean isFull() {
-            return weight >= maxWeight;
+            return weight >= keyLimit() / divisor;
         }
 
         void add(TransactionPlace place) {
@@ -120,8 +143,8 @@ final class TransactionQueue {
         }
 
         void moveOn() {
-            while (places != null && !places.isEmpty() && !isFull()) {
-                places.iterator().next().takeTurn(this);
+            while (!isEmpty() && !isFull()) {
+                Objects.requireNonNull(places).iterator().next().takeTurn(this);
             }
         }
     }
@@ -153,14 +176,18 @@ final class TransactionQueue {
                 }
                 countsForKeys = true;
                 for (KeyAction action : actions) {
-                    ofKeys.computeIfAbsent(LineName.of(action), first -> new Line(MAX_WEIGHT_OF_KEY)).weight +=
+                    ofKeys.computeIfAbsent(LineName.of(action), first -> new Line(PARTS_OF_LIMIT)).weight +=
                             actions.size();
                 }
             }
-            if (ofLoop.isFull()) {
+            if (ofLoop.isFull() || !ofLoop.isEmpty()) {
                 await(ofLoop);
-                return;
+            } else {
+                start();
             }
+        }
+
+        private void start() {
             countsForLoop = true;
             ofLoop.weight += actions.size();
             timer = node.timers().after(maxCounted, this::endOnce);
@@ -181,8 +208,12 @@ final class TransactionQueue {
         void takeTurn(Line line) {
             if (waited().compareTo(ClientQueue.maxWait(timeout, line.standing)) > 0) {
                 refuse(line);
+                return;
+            }
+            stopWaiting(line);
+            if (line == ofLoop) {
+                start();
             } else {
-                stopWaiting(line);
                 advance();
             }
         }
@@ -205,7 +236,7 @@ final class TransactionQueue {
                             "cause",
                             "the transaction has waited for " + waited.toMillis() + " ms behind "
                                     + (line == ofLoop ? "others" : "others that want one of its keys") + ", which have "
-                                    + line.maxWeight + " keys or more under way"));
+                                    + line.weight + " keys under way"));
             endOnce();
         }
 
