@@ -189,20 +189,23 @@ func withDeletes(kind kvpb.MergedValue_Kind, siblings []*kvpb.Sibling, tombstone
 		}
 	}
 	deleteTime := tombstones.GetLatestTime().AsTime()
-	var values, concurrent [][]byte
+	var values [][]byte
 	for i, sibling := range siblings {
-		written := sibling.GetUpdateTime().AsTime()
-		if !written.Before(cutoff) {
+		if !sibling.GetUpdateTime().AsTime().Before(cutoff) {
 			values = append(values, withFormerDelete(kind, stored[i], siblings))
-		}
-		if written.Sub(deleteTime) <= maxConcurrentDelay {
-			concurrent = append(concurrent, sibling.GetValue())
 		}
 	}
 	if tombstones.GetLatestTime() == nil || deleteTime.Before(cutoff) {
 		return values
 	}
+	concurrent := writtenUntil(deleteTime.Add(maxConcurrentDelay), siblings)
 	return append(values, unknownDelete(kind, uint64(deleteTime.UnixMicro()), concurrent))
+}
+
+func writtenUntil(last time.Time, siblings []*kvpb.Sibling) []*kvpb.Sibling {
+	return slices.DeleteFunc(slices.Clone(siblings), func(sibling *kvpb.Sibling) bool {
+		return sibling.GetUpdateTime().AsTime().After(last)
+	})
 }
 
 // withFormerDelete raises the forgotten stamp of a value. In a map that was created again, that is the time of a
@@ -215,13 +218,7 @@ func withFormerDelete(kind kvpb.MergedValue_Kind, value []byte, siblings []*kvpb
 	if err != nil {
 		return value // The merge of all siblings reports it.
 	}
-	deleteTime := time.UnixMicro(int64(v.forgottenStamp))
-	var concurrent [][]byte
-	for _, sibling := range siblings {
-		if sibling.GetUpdateTime().AsTime().Sub(deleteTime) <= maxUpdateDelay {
-			concurrent = append(concurrent, sibling.GetValue())
-		}
-	}
+	concurrent := writtenUntil(time.UnixMicro(int64(v.forgottenStamp)).Add(maxUpdateDelay), siblings)
 	// Protobuf merges messages that follow each other.
 	return slices.Concat(value, unknownDelete(kind, v.forgottenStamp, concurrent))
 }
@@ -247,7 +244,7 @@ func withBirth(kind kvpb.MergedValue_Kind, sibling *kvpb.Sibling) ([]byte, time.
 
 // unknownDelete returns the stored value that stands for a delete of which the answer has only the time. It may
 // have removed any name of the siblings that did not begin after it, even one from a clock that is ahead.
-func unknownDelete(kind kvpb.MergedValue_Kind, micros uint64, siblings [][]byte) []byte {
+func unknownDelete(kind kvpb.MergedValue_Kind, micros uint64, siblings []*kvpb.Sibling) []byte {
 	if kind == kvpb.MergedValue_KIND_COUNTER {
 		data, _ := emptyCounter(micros).encode(kind) // Its only string is UTF-8.
 		return data
@@ -255,7 +252,7 @@ func unknownDelete(kind kvpb.MergedValue_Kind, micros uint64, siblings [][]byte)
 	unknown := mergedValue{forgottenStamp: micros}
 	for _, sibling := range siblings {
 		// The merge of all siblings reports one that is unreadable.
-		if v, err := mergeSiblings(kind, sibling); err == nil && v.forgottenStamp < micros {
+		if v, err := mergeSiblings(kind, sibling.GetValue()); err == nil && !v.beganAfter(micros, sibling) {
 			for name := range v.live() {
 				unknown.forgottenStamp = max(unknown.forgottenStamp, v.changes[name].GetStamp()+1)
 			}
@@ -263,6 +260,13 @@ func unknownDelete(kind kvpb.MergedValue_Kind, micros uint64, siblings [][]byte)
 	}
 	data, _ := unknown.encode(kind) // It has no strings.
 	return data
+}
+
+// beganAfter does not trust a forgotten stamp beyond the sibling's own time. That is from a clock that is ahead, and
+// may be older than the delete.
+func (v *mergedValue) beganAfter(deleteMicros uint64, sibling *kvpb.Sibling) bool {
+	writtenMicros := uint64(sibling.GetUpdateTime().AsTime().UnixMicro())
+	return deleteMicros <= v.forgottenStamp && v.forgottenStamp <= max(deleteMicros, writtenMicros)
 }
 
 // encode fails if a name or a value is not UTF-8.

@@ -88,11 +88,16 @@ func TestACounterFromBeforeItsDeleteIsAConflict(t *testing.T) {
 
 func TestAnUnknownDeleteDoubtsALaterStampUnlessTheMapBeganAfterIt(t *testing.T) {
 	const ahead = "080212090a017810d00f1a0176"
-	for digits, want := range map[string]bool{ahead: true, ahead + "18e807": false} {
-		values := [][]byte{fromHex(t, digits)}
-		_, err := Map().decodeMerged(append(values, unknownDelete(kvpb.MergedValue_KIND_MAP, 1000, values)), nil)
-		expectEqual(t, isMapConflict(err), want)
+	inDoubt := func(digits string, micros int64) bool {
+		sibling := &kvpb.Sibling{Value: fromHex(t, digits), UpdateTime: timestamppb.New(time.UnixMicro(micros))}
+		deleted := unknownDelete(kvpb.MergedValue_KIND_MAP, 1000, []*kvpb.Sibling{sibling})
+		_, err := Map().decodeMerged([][]byte{sibling.GetValue(), deleted}, nil)
+		return isMapConflict(err)
 	}
+	expectEqual(t, inDoubt(ahead, 0), true)
+	expectEqual(t, inDoubt(ahead+"18e807", 0), false)
+	expectEqual(t, inDoubt(ahead+"18e907", 1001), false)
+	expectEqual(t, inDoubt(ahead+"18e907", 1000), true)
 }
 
 func TestAMapThatBeganAfterADeleteDoubtsTheOlderMapsOfTheNextMinute(t *testing.T) {

@@ -80,9 +80,9 @@ class MapTest(unittest.TestCase):
 
     def test_an_unknown_delete_doubts_a_later_stamp_unless_the_map_began_after_it(self) -> None:
         ahead = "080212090a017810d00f1a0176"
-        for digits, in_doubt in ((ahead, {"x"}), (ahead + "18e807", set())):
-            value = from_hex(digits)
-            state = merged.join(quorate.MAP.kind, [value, merged.unknown_delete(quorate.MAP.kind, 1000, [value])])
+        for forgotten, micros, in_doubt in (("", 0, {"x"}), ("18e807", 0, set()), ("18e907", 1001, set()), ("18e907", 1000, {"x"})):
+            value = from_hex(ahead + forgotten)
+            state = merged.join(quorate.MAP.kind, [value, merged.unknown_delete(quorate.MAP.kind, 1000, [(micros, value)])])
             self.assertEqual(state.in_doubt, in_doubt)
 
     def test_a_map_that_began_after_a_delete_doubts_the_older_maps_of_the_next_minute(self) -> None:

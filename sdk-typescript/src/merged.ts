@@ -137,11 +137,10 @@ export function toMerge(
   );
   const births = siblings.flatMap(({ birthMicros }) => birthMicros ?? []);
   const cutoff = births.length > 0 ? Math.min(...births) - MAX_CONCURRENT_DELAY_MICROS : 0;
-  const writtenUntil = (last: number) =>
-    siblings.filter(({ micros }) => micros >= cutoff && micros <= last).map(({ value }) => value);
-  if (deleteMicros === undefined || deleteMicros < cutoff) return writtenUntil(Infinity);
-  const concurrent = writtenUntil(deleteMicros + MAX_CONCURRENT_DELAY_MICROS);
-  return [...writtenUntil(Infinity), unknownDelete(kind, deleteMicros, concurrent)];
+  const values = siblings.filter(({ micros }) => micros >= cutoff).map(({ value }) => value);
+  if (deleteMicros === undefined || deleteMicros < cutoff) return values;
+  const concurrent = stored.filter(({ micros }) => micros - deleteMicros <= MAX_CONCURRENT_DELAY_MICROS);
+  return [...values, unknownDelete(kind, deleteMicros, concurrent)];
 }
 
 /**
@@ -152,9 +151,7 @@ function withFormerDelete(kind: MergedValue_Kind, sibling: Written, all: readonl
   if (all.length === 1) return sibling;
   try {
     const { forgottenMicros } = mergeSiblings(kind, [sibling.value]);
-    const concurrent = all
-      .filter(({ micros }) => micros - forgottenMicros <= MAX_UPDATE_DELAY_MICROS)
-      .map(({ value }) => value);
+    const concurrent = all.filter(({ micros }) => micros - forgottenMicros <= MAX_UPDATE_DELAY_MICROS);
     // Protobuf merges messages that follow each other.
     return { ...sibling, value: Buffer.concat([sibling.value, unknownDelete(kind, forgottenMicros, concurrent)]) };
   } catch {
@@ -179,7 +176,7 @@ function withBirth({ value, micros }: Written): Written {
  * Returns the stored value that stands for a delete of which the answer has only the time. It may have removed any name
  * of the siblings that did not begin after it, even one from a clock that is ahead.
  */
-export function unknownDelete(kind: MergedValue_Kind, micros: number, siblings: readonly Uint8Array[]): Buffer {
+export function unknownDelete(kind: MergedValue_Kind, micros: number, siblings: readonly Written[]): Buffer {
   if (kind === MergedValue_Kind.COUNTER) return emptyCounter(micros);
   const forgottenMicros = siblings
     .flatMap((sibling) => entriesUnlessBegunAfter(micros, sibling))
@@ -188,10 +185,11 @@ export function unknownDelete(kind: MergedValue_Kind, micros: number, siblings: 
   return encode(kind, new Map(), forgottenMicros);
 }
 
-function entriesUnlessBegunAfter(micros: number, sibling: Uint8Array): MergedValue['entries'] {
+/** A forgotten stamp beyond the sibling's own time is from a clock that is ahead, and may be older than the delete. */
+function entriesUnlessBegunAfter(micros: number, sibling: Written): MergedValue['entries'] {
   try {
-    const { entries, forgottenStamp } = MergedValue.decode(sibling);
-    return forgottenStamp < micros ? entries : [];
+    const { entries, forgottenStamp } = MergedValue.decode(sibling.value);
+    return micros <= forgottenStamp && forgottenStamp <= Math.max(micros, sibling.micros) ? [] : entries;
   } catch {
     return []; // The merge of all siblings reports it.
   }

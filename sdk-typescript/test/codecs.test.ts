@@ -42,9 +42,12 @@ void test('a counter from before its delete is a conflict', () => {
 
 void test('an unknown delete doubts a later stamp, unless the map began after it', () => {
   const ahead = '080212090a017810d00f1a0176';
-  const inDoubt = (value: Buffer) => mergeSiblings(map.kind, [value, unknownDelete(map.kind, 1000, [value])]).inDoubt;
-  assert.deepEqual(inDoubt(fromHex(ahead)), new Set(['x']));
-  assert.deepEqual(inDoubt(fromHex(`${ahead}18e807`)), new Set());
+  const inDoubt = (value: Buffer, micros: number) =>
+    mergeSiblings(map.kind, [value, unknownDelete(map.kind, 1000, [{ value, micros }])]).inDoubt;
+  assert.deepEqual(inDoubt(fromHex(ahead), 0), new Set(['x']));
+  assert.deepEqual(inDoubt(fromHex(`${ahead}18e807`), 0), new Set());
+  assert.deepEqual(inDoubt(fromHex(`${ahead}18e907`), 1001), new Set());
+  assert.deepEqual(inDoubt(fromHex(`${ahead}18e907`), 1000), new Set(['x']));
 });
 
 void test('a map that began after a delete doubts the older maps of the next minute', () => {

@@ -105,7 +105,7 @@ def with_deletes(kind: Kind, siblings: Sequence[pb.Sibling], tombstones: pb.Tomb
         values = [_with_former_delete(kind, value, written) for value in values]
     deleted = _micros(tombstones.latest_time.seconds, tombstones.latest_time.nanos)
     if tombstones.HasField("latest_time") and deleted >= cutoff:
-        concurrent = [value for micros, value in written if micros - deleted <= MAX_CONCURRENT_DELAY_MICROS]
+        concurrent = [(micros, value) for micros, value in written if micros - deleted <= MAX_CONCURRENT_DELAY_MICROS]
         values.append(unknown_delete(kind, deleted, concurrent))
     return values
 
@@ -120,7 +120,7 @@ def _with_former_delete(kind: Kind, sibling: bytes, written: Iterable[tuple[int,
         deleted = join(kind, [sibling]).forgotten_stamp
     except DecodeError, ValueError:
         return sibling  # The merge of all siblings reports it.
-    concurrent = [value for micros, value in written if micros - deleted <= MAX_UPDATE_DELAY_MICROS]
+    concurrent = [(micros, value) for micros, value in written if micros - deleted <= MAX_UPDATE_DELAY_MICROS]
     return sibling + unknown_delete(kind, deleted, concurrent)  # Protobuf merges messages that follow each other.
 
 
@@ -136,7 +136,7 @@ def _with_birth(counter: bytes, written_micros: int) -> tuple[bytes, int | None]
     return _serialize(pb.MergedValue.KIND_COUNTER, state.entries | {BIRTH: birth}, state.forgotten_stamp), MAX_STAMP - birth.stamp
 
 
-def unknown_delete(kind: Kind, micros: int, siblings: Iterable[bytes]) -> bytes:
+def unknown_delete(kind: Kind, micros: int, written: Iterable[tuple[int, bytes]]) -> bytes:
     """Returns the stored value that stands for a delete of which the answer has only the time.
 
     It may have removed any name of the siblings that did not begin after it, even one from a clock that is ahead.
@@ -144,9 +144,11 @@ def unknown_delete(kind: Kind, micros: int, siblings: Iterable[bytes]) -> bytes:
     if kind == pb.MergedValue.KIND_COUNTER:
         return _empty_counter(micros)
     stamps = [micros]
-    for sibling in siblings:
+    for written_micros, sibling in written:
         with suppress(DecodeError, ValueError):  # The merge of all siblings reports one that is unreadable.
-            if (state := join(kind, [sibling])).forgotten_stamp < micros:
+            state = join(kind, [sibling])
+            # A forgotten stamp beyond the sibling's own time is from a clock that is ahead, and may be older than the delete.
+            if not micros <= state.forgotten_stamp <= max(micros, written_micros):
                 stamps += (entry.stamp + 1 for entry in state.entries.values() if entry.present)
     return _serialize(kind, {}, max(stamps))
 

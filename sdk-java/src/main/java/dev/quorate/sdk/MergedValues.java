@@ -145,10 +145,12 @@ final class MergedValues {
                 .map(birth -> birth.minus(MAX_CONCURRENT_DELAY))
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.MIN);
-        List<MergedValue> values = new ArrayList<>(writtenBetween(cutoff, Instant.MAX, siblings));
+        List<MergedValue> values = new ArrayList<>(siblings.stream()
+                .filter(sibling -> !sibling.updateTime().isBefore(cutoff))
+                .map(Sibling::value)
+                .toList());
         if (deleteTime != null && !deleteTime.isBefore(cutoff)) {
-            values.add(unknownDelete(
-                    kind, deleteTime, writtenBetween(cutoff, deleteTime.plus(MAX_CONCURRENT_DELAY), siblings)));
+            values.add(unknownDelete(kind, deleteTime, writtenUntil(deleteTime.plus(MAX_CONCURRENT_DELAY), stored)));
         }
         return values;
     }
@@ -160,8 +162,7 @@ final class MergedValues {
         }
         MergedValue value = sibling.value();
         Instant time = Instant.EPOCH.plus(value.getForgottenStamp(), ChronoUnit.MICROS);
-        MergedValue delete =
-                unknownDelete(value.getKind(), time, writtenBetween(Instant.MIN, time.plus(MAX_UPDATE_DELAY), all));
+        MergedValue delete = unknownDelete(value.getKind(), time, writtenUntil(time.plus(MAX_UPDATE_DELAY), all));
         return new Sibling<>(join(List.of(value, delete)), sibling.versionId(), sibling.updateTime());
     }
 
@@ -178,27 +179,32 @@ final class MergedValues {
         return new Sibling<>(born, sibling.versionId(), sibling.updateTime());
     }
 
-    private static List<MergedValue> writtenBetween(Instant first, Instant last, List<Sibling<MergedValue>> siblings) {
+    private static List<Sibling<MergedValue>> writtenUntil(Instant last, List<Sibling<MergedValue>> siblings) {
         return siblings.stream()
-                .filter(sibling -> !sibling.updateTime().isBefore(first)
-                        && !sibling.updateTime().isAfter(last))
-                .map(Sibling::value)
+                .filter(sibling -> !sibling.updateTime().isAfter(last))
                 .toList();
     }
 
-    /** A delete without a value may have removed any name of the values that did not begin after it, even one from a clock that is ahead. */
-    static MergedValue unknownDelete(MergedValue.Kind kind, Instant time, List<MergedValue> values) {
+    /** A delete without a value may have removed any name of the siblings that did not begin after it, even one from a clock that is ahead. */
+    static MergedValue unknownDelete(MergedValue.Kind kind, Instant time, List<Sibling<MergedValue>> siblings) {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, time);
         if (isCounter(kind)) {
             return emptyCounter(micros);
         }
-        long forgottenStamp = values.stream()
-                .filter(value -> value.getForgottenStamp() < micros)
-                .flatMap(value -> value.getEntriesList().stream())
+        long forgottenStamp = siblings.stream()
+                .filter(sibling -> !beganAfter(micros, sibling))
+                .flatMap(sibling -> sibling.value().getEntriesList().stream())
                 .filter(Entry::hasValue)
                 .mapToLong(entry -> entry.getStamp() + 1)
                 .reduce(micros, Math::max);
         return valueOf(kind, new TreeMap<>(BYTES), forgottenStamp);
+    }
+
+    /** A forgotten stamp beyond the sibling's own time is from a clock that is ahead, and may be older than the delete. */
+    private static boolean beganAfter(long deleteMicros, Sibling<MergedValue> sibling) {
+        long stamp = sibling.value().getForgottenStamp();
+        long writtenMicros = ChronoUnit.MICROS.between(Instant.EPOCH, sibling.updateTime());
+        return deleteMicros <= stamp && stamp <= Math.max(deleteMicros, writtenMicros);
     }
 
     private static boolean isCounter(MergedValue.Kind kind) {

@@ -114,12 +114,14 @@ class MergedValuesLawTest {
     @Test
     void anUnknownDeleteDoubtsALaterStampUnlessTheMapBeganAfterIt() {
         Instant time = Instant.ofEpochMilli(1);
-        for (MergedValue base : List.of(EMPTY, MergedValues.unknownDelete(EMPTY.getKind(), time, List.of()))) {
+        // The forgotten stamp, the time of the write, and the number of names in doubt.
+        for (int[] row : new int[][] {{0, 0, 1}, {1000, 0, 0}, {1001, 1001, 0}, {1001, 1000, 1}}) {
+            MergedValue base = EMPTY.toBuilder().setForgottenStamp(row[0]).build();
             MergedValue ahead = MergedValues.changed(base, Set.of(), Map.of("x", "v"), 2000);
-            MergedValue delete = MergedValues.unknownDelete(EMPTY.getKind(), time, List.of(ahead));
+            Sibling<MergedValue> sibling = new Sibling<>(ahead, "a", Instant.EPOCH.plusNanos(1000L * row[1]));
+            MergedValue delete = MergedValues.unknownDelete(EMPTY.getKind(), time, List.of(sibling));
 
-            assertThat(MergedValues.inDoubt(List.of(ahead, delete)))
-                    .isEqualTo(base.equals(EMPTY) ? Set.of("x") : Set.of());
+            assertThat(MergedValues.inDoubt(List.of(ahead, delete))).hasSize(row[2]);
         }
     }
 
