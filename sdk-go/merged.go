@@ -265,7 +265,8 @@ func unknownDelete(kind kvpb.MergedValue_Kind, micros uint64, siblings []*kvpb.S
 // beganAfter does not trust a forgotten stamp beyond the sibling's own time. That is from a clock that is ahead, and
 // may be older than the delete.
 func (v *mergedValue) beganAfter(deleteMicros uint64, sibling *kvpb.Sibling) bool {
-	writtenMicros := uint64(sibling.GetUpdateTime().AsTime().UnixMicro())
+	// The time of a delete is rounded up, and that of a write down.
+	writtenMicros := uint64(sibling.GetUpdateTime().AsTime().Add(time.Millisecond).UnixMicro())
 	return deleteMicros <= v.forgottenStamp && v.forgottenStamp <= max(deleteMicros, writtenMicros)
 }
 

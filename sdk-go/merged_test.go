@@ -96,8 +96,8 @@ func TestAnUnknownDeleteDoubtsALaterStampUnlessTheMapBeganAfterIt(t *testing.T) 
 	}
 	expectEqual(t, inDoubt(ahead, 0), true)
 	expectEqual(t, inDoubt(ahead+"18e807", 0), false)
-	expectEqual(t, inDoubt(ahead+"18e907", 1001), false)
-	expectEqual(t, inDoubt(ahead+"18e907", 1000), true)
+	expectEqual(t, inDoubt(ahead+"18e907", 1), false)
+	expectEqual(t, inDoubt(ahead+"18e907", 0), true)
 }
 
 func TestAMapThatBeganAfterADeleteDoubtsTheOlderMapsOfTheNextMinute(t *testing.T) {

@@ -80,7 +80,7 @@ class MapTest(unittest.TestCase):
 
     def test_an_unknown_delete_doubts_a_later_stamp_unless_the_map_began_after_it(self) -> None:
         ahead = "080212090a017810d00f1a0176"
-        for forgotten, micros, in_doubt in (("", 0, {"x"}), ("18e807", 0, set()), ("18e907", 1001, set()), ("18e907", 1000, {"x"})):
+        for forgotten, micros, in_doubt in (("", 0, {"x"}), ("18e807", 0, set()), ("18e907", 1, set()), ("18e907", 0, {"x"})):
             value = from_hex(ahead + forgotten)
             state = merged.join(quorate.MAP.kind, [value, merged.unknown_delete(quorate.MAP.kind, 1000, [(micros, value)])])
             self.assertEqual(state.in_doubt, in_doubt)

@@ -189,7 +189,8 @@ export function unknownDelete(kind: MergedValue_Kind, micros: number, siblings: 
 function entriesUnlessBegunAfter(micros: number, sibling: Written): MergedValue['entries'] {
   try {
     const { entries, forgottenStamp } = MergedValue.decode(sibling.value);
-    return micros <= forgottenStamp && forgottenStamp <= Math.max(micros, sibling.micros) ? [] : entries;
+    // The time of a delete is rounded up to a millisecond, and that of a write down.
+    return micros <= forgottenStamp && forgottenStamp <= Math.max(micros, sibling.micros + 1000) ? [] : entries;
   } catch {
     return []; // The merge of all siblings reports it.
   }

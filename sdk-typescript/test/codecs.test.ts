@@ -46,8 +46,8 @@ void test('an unknown delete doubts a later stamp, unless the map began after it
     mergeSiblings(map.kind, [value, unknownDelete(map.kind, 1000, [{ value, micros }])]).inDoubt;
   assert.deepEqual(inDoubt(fromHex(ahead), 0), new Set(['x']));
   assert.deepEqual(inDoubt(fromHex(`${ahead}18e807`), 0), new Set());
-  assert.deepEqual(inDoubt(fromHex(`${ahead}18e907`), 1001), new Set());
-  assert.deepEqual(inDoubt(fromHex(`${ahead}18e907`), 1000), new Set(['x']));
+  assert.deepEqual(inDoubt(fromHex(`${ahead}18e907`), 1), new Set());
+  assert.deepEqual(inDoubt(fromHex(`${ahead}18e907`), 0), new Set(['x']));
 });
 
 void test('a map that began after a delete doubts the older maps of the next minute', () => {

@@ -148,7 +148,8 @@ def unknown_delete(kind: Kind, micros: int, written: Iterable[tuple[int, bytes]]
         with suppress(DecodeError, ValueError):  # The merge of all siblings reports one that is unreadable.
             state = join(kind, [sibling])
             # A forgotten stamp beyond the sibling's own time is from a clock that is ahead, and may be older than the delete.
-            if not micros <= state.forgotten_stamp <= max(micros, written_micros):
+            # The time of a delete is rounded up to a millisecond, and that of a write down.
+            if not micros <= state.forgotten_stamp <= max(micros, written_micros + 1000):
                 stamps += (entry.stamp + 1 for entry in state.entries.values() if entry.present)
     return _serialize(kind, {}, max(stamps))
 

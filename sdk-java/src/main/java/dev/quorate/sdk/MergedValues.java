@@ -203,7 +203,9 @@ final class MergedValues {
     /** A forgotten stamp beyond the sibling's own time is from a clock that is ahead, and may be older than the delete. */
     private static boolean beganAfter(long deleteMicros, Sibling<MergedValue> sibling) {
         long stamp = sibling.value().getForgottenStamp();
-        long writtenMicros = ChronoUnit.MICROS.between(Instant.EPOCH, sibling.updateTime());
+        // The time of a delete is rounded up, and that of a write down.
+        Instant written = sibling.updateTime().plusMillis(1);
+        long writtenMicros = ChronoUnit.MICROS.between(Instant.EPOCH, written);
         return deleteMicros <= stamp && stamp <= Math.max(deleteMicros, writtenMicros);
     }
 

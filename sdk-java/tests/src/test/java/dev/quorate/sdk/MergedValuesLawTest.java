@@ -115,7 +115,7 @@ class MergedValuesLawTest {
     void anUnknownDeleteDoubtsALaterStampUnlessTheMapBeganAfterIt() {
         Instant time = Instant.ofEpochMilli(1);
         // The forgotten stamp, the time of the write, and the number of names in doubt.
-        for (int[] row : new int[][] {{0, 0, 1}, {1000, 0, 0}, {1001, 1001, 0}, {1001, 1000, 1}}) {
+        for (int[] row : new int[][] {{0, 0, 1}, {1000, 0, 0}, {1001, 1, 0}, {1001, 0, 1}}) {
             MergedValue base = EMPTY.toBuilder().setForgottenStamp(row[0]).build();
             MergedValue ahead = MergedValues.changed(base, Set.of(), Map.of("x", "v"), 2000);
             Sibling<MergedValue> sibling = new Sibling<>(ahead, "a", Instant.EPOCH.plusNanos(1000L * row[1]));
