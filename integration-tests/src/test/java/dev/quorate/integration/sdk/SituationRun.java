@@ -28,6 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,9 @@ import org.jspecify.annotations.Nullable;
 /** One SDK in one situation, with keys, clients and a relay of its own. */
 final class SituationRun implements AutoCloseable {
     private static final AtomicInteger RUNS = new AtomicInteger();
-    private static final Object LARGE_BATCHES = new Object();
+    /** Fair, so that a step that is repeated goes behind those that wait. */
+    private static final Lock LARGE_STEPS = new ReentrantLock(true);
+
     private static final int LARGE_BATCH_KEYS = 200;
     private static final int MOST_STALLS = 3;
     /** Rivals pause for at most 600 ms in all between their five tries. Such pauses do not part them if the calls take much longer. */
@@ -347,28 +351,36 @@ final class SituationRun implements AutoCloseable {
         }
         if (fields.has("watched") && !op.equals("connect")) {
             relay.seen().asMap().forEach(result::add);
-            if (relay.hasLine() && step.has("many")) {
+            if (relay.hasLine() && carriesMuch(step)) {
                 System.out.printf(
-                        "%s, %s of %s keys: %s ms, %s bytes sent, %s received%n",
-                        sdk,
-                        op,
-                        step.get("many"),
-                        result.get("millis"),
-                        result.get("bytesSent"),
-                        result.get("bytesReceived"));
+                        "%s, %s: %s ms, %s bytes sent, %s received%n",
+                        sdk, op, result.get("millis"), result.get("bytesSent"), result.get("bytesReceived"));
             }
         }
         return result;
     }
 
-    /** A slow machine would need longer for the large batches of all drivers at once than a call may take. */
+    /**
+     * A slow machine would need longer for the large batches of all drivers at once than a call may take. The same holds for the megabytes that pass a slow
+     * line: the nodes would be late, and SDKs rightly send a call again then.
+     */
     private JsonObject inTurnIfLarge(SdkDriver performer, JsonObject step) throws IOException {
-        if (!step.has("many") || step.get("many").getAsInt() < LARGE_BATCH_KEYS) {
+        boolean isLarge = relay.hasLine()
+                ? carriesMuch(step)
+                : step.has("many") && step.get("many").getAsInt() >= LARGE_BATCH_KEYS;
+        if (!isLarge) {
             return timed(performer, step);
         }
-        synchronized (LARGE_BATCHES) {
+        LARGE_STEPS.lock();
+        try {
             return timed(performer, step);
+        } finally {
+            LARGE_STEPS.unlock();
         }
+    }
+
+    private static boolean carriesMuch(JsonObject step) {
+        return step.has("many") || step.has("actions");
     }
 
     private JsonObject timed(SdkDriver performer, JsonObject step) throws IOException {
