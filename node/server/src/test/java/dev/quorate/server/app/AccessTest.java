@@ -441,7 +441,7 @@ class AccessTest {
         } catch (StatusRuntimeException end) {
             return switch (end.getStatus().getCode()) {
                 case UNAUTHENTICATED, PERMISSION_DENIED, UNIMPLEMENTED -> outcome(StatusProto.fromThrowable(end));
-                case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> end.toString();
+                case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, RESOURCE_EXHAUSTED -> end.toString();
                 default -> SERVED;
             };
         }
@@ -453,6 +453,9 @@ class AccessTest {
         List<String> admins = List.of("admin", "admin certificate", "node certificate");
         List<String> strangers = List.of("no token", "wrong token", "certificate of no user");
         for (String method : new TreeSet<>(MethodRights.methods())) {
+            // A call that is refused before its request has arrived ends with a reset. The port for operators closes a
+            // connection after 200 of them, so each method gets new connections.
+            channels.forEach(ManagedChannel::enterIdle);
             clients.forEach((credential, client) -> {
                 String refusal = strangers.contains(credential) ? UNKNOWN : MISSING;
                 String forAdmins = admins.contains(credential) ? SERVED : refusal;
