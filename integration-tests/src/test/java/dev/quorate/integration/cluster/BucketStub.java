@@ -16,6 +16,8 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.TransactGetRequest;
+import dev.quorate.proto.kv.v1.TransactWriteRequest;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.util.List;
@@ -106,6 +108,24 @@ public record BucketStub(ClusterNode node, String bucket, ByteString context, Wr
                 .setOptions(options)
                 .build();
         return call(kv -> kv.increment(request)).getReport();
+    }
+
+    /** In one transaction. */
+    public void incrementAll(List<String> keys, long amount) {
+        TransactWriteRequest.Builder request = TransactWriteRequest.newBuilder();
+        keys.forEach(key -> request.addActionsBuilder()
+                .setBucket(bucket)
+                .setKey(copyFromUtf8(key))
+                .setIncrement(amount));
+        call(kv -> kv.transactWrite(request.build()));
+    }
+
+    /** In one atomic read. */
+    public List<GetResponse> getAll(List<String> keys) {
+        TransactGetRequest.Builder request = TransactGetRequest.newBuilder();
+        keys.forEach(key -> request.addItemsBuilder().setBucket(bucket).setKey(copyFromUtf8(key)));
+        return Starvation.outlast(() -> call(kv -> kv.transactGet(request.build())))
+                .getResponsesList();
     }
 
     public Report add(String key, String item) {

@@ -10,12 +10,14 @@ import com.google.gson.JsonObject;
 import dev.quorate.cli.faults.DiskFault;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.faults.Pauses;
+import dev.quorate.integration.cluster.BucketStub;
 import dev.quorate.integration.cluster.Changes;
 import dev.quorate.integration.cluster.Cluster;
 import dev.quorate.integration.cluster.ClusterNode;
 import dev.quorate.integration.cluster.ClusterPlan;
 import dev.quorate.integration.cluster.NodeLogs;
 import dev.quorate.integration.load.IndexWriters;
+import dev.quorate.integration.load.Starvation;
 import dev.quorate.integration.load.Trial;
 import dev.quorate.proto.admin.v1.StagedChange;
 import dev.quorate.sdk.QuorateClient;
@@ -30,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -48,6 +51,7 @@ final class LinearizabilityIT {
     private static final int INDEXED_KEYS = Integer.getInteger("index.keys", 2000);
     private static final int FOUNDERS = 4;
     private static final int OPERATIONS_PER_FAULT = 1500;
+    private static final int WARM_UP_TRANSACTIONS_PER_NODE = 50;
     private static final int RATE = 1200;
     /** While a short run waits for nodes, which need the processor to start. */
     private static final int SLOW_RATE = OPERATIONS == 0 ? RATE / 20 : RATE;
@@ -106,6 +110,7 @@ final class LinearizabilityIT {
         System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
         try (Cluster prepared = Cluster.prepare(folder, plan())) {
             start(prepared);
+            warmUpTransactions();
 
             JsonObject verdict = verdictOn("transactions", "linearizable", "-transactions", () -> {
                 limp();
@@ -136,6 +141,22 @@ final class LinearizabilityIT {
                         .isPositive();
             }
         }
+    }
+
+    /**
+     * While all nodes interpret their code, a transaction can take a second on two slow cores. Of three clients that want the same keys, one then misses
+     * its deadline again and again, since each new attempt is the youngest. Nodes that restart or join later meet the load cold.
+     */
+    private void warmUpTransactions() {
+        cluster.createBucket("warm", "--type", "linearizable");
+        cluster.nodes().parallelStream().forEach(node -> {
+            BucketStub bucket = new BucketStub(node, "warm");
+            for (int number = 0; number < WARM_UP_TRANSACTIONS_PER_NODE; number++) {
+                List<String> keys = List.of(node.id() + "-from" + number, node.id() + "-to" + number);
+                Starvation.outlast(Executors.callable(() -> bucket.incrementAll(keys, 1)));
+                bucket.getAll(keys);
+            }
+        });
     }
 
     /**
