@@ -100,7 +100,7 @@ class HostilePeerFuzzTest {
         PeerRequest request;
         try {
             PeerOperation valid =
-                    GeneratedPeerCodec.operation(1, PeerCodecLawTest.anyRequest(random), Duration.ofSeconds(1));
+                    GeneratedPeerCodec.operation(1, PeerMessages.anyRequest(random), Duration.ofSeconds(1));
             request =
                     Encodings.decode(damaged(valid, random), WireOperation::new).request();
         } catch (InvalidProtocolBufferException | MalformedException | IllegalArgumentException unreadable) {
@@ -126,7 +126,7 @@ class HostilePeerFuzzTest {
     private static void answer(ManualCluster cluster, NodeId from, Random random) {
         PeerReply reply;
         try {
-            PeerAnswer valid = GeneratedPeerCodec.answer(1, PeerCodecLawTest.anyReply(random));
+            PeerAnswer valid = GeneratedPeerCodec.answer(1, PeerMessages.anyReply(random));
             reply = Encodings.decode(damaged(valid, random), WireAnswer::new).reply();
         } catch (InvalidProtocolBufferException | MalformedException | IllegalArgumentException unreadable) {
             return;

@@ -27,7 +27,7 @@ class PeerFuzzTest {
                         MalformedException.class,
                         IllegalArgumentException.class)
                 .from(messages(random -> GeneratedPeerCodec.operation(
-                                1, PeerCodecLawTest.anyRequest(random), Duration.ofSeconds(1))
+                                1, PeerMessages.anyRequest(random), Duration.ofSeconds(1))
                         .toByteArray()));
     }
 
@@ -38,7 +38,7 @@ class PeerFuzzTest {
                         InvalidProtocolBufferException.class,
                         MalformedException.class,
                         IllegalArgumentException.class)
-                .from(messages(random -> GeneratedPeerCodec.answer(1, PeerCodecLawTest.anyReply(random))
+                .from(messages(random -> GeneratedPeerCodec.answer(1, PeerMessages.anyReply(random))
                         .toByteArray()));
     }
 }

@@ -63,8 +63,8 @@ class PeerWireLawTest {
             ExchangeResponse.Builder response = ExchangeResponse.newBuilder();
             for (int i = random.nextInt(12); i > 0; i--) {
                 long id = anyNumber(random);
-                PeerRequest asked = PeerCodecLawTest.anyRequest(random);
-                PeerReply reply = PeerCodecLawTest.anyReply(random);
+                PeerRequest asked = PeerMessages.anyRequest(random);
+                PeerReply reply = PeerMessages.anyReply(random);
                 int loop = random.nextBoolean() ? WireOperation.LOOP_OF_STREAM : random.nextInt(3);
                 requests.operations.add(new WireOperation(id, loop, asked, TIMEOUT));
                 PeerOperation.Builder operation = GeneratedPeerCodec.operation(id, asked, TIMEOUT).toBuilder();
@@ -211,7 +211,7 @@ class PeerWireLawTest {
         return new Encodings(
                 random,
                 field -> field.getName().equals("object") && random.nextInt(8) > 0
-                        ? PeerCodecLawTest.anyObject(random).encoded().toByteArray()
+                        ? PeerMessages.anyObject(random).encoded().toByteArray()
                         : null,
                 RARE);
     }
