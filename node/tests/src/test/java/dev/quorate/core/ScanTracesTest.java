@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Orders of events for scans that ask each owner once for all its slots (Q13), and the requests that they take. */
@@ -192,6 +193,34 @@ class ScanTracesTest {
     }
 
     @Test
+    void aSmallBucketAmongThreeNodesTakesTwoSteps() {
+        start(3, 10);
+        write("", keys("other", 300), "v");
+        List<String> keys = write(SCANNED, keys("k", 50), "v");
+
+        assertThat(scan(SCANNED, "")).containsExactlyInAnyOrderElementsOf(keys);
+        assertThat(count("scan_requests_total")).as("two steps at two owners").isEqualTo(4);
+    }
+
+    @Test
+    void aPrefixKeepsTheSecondStepNarrow() {
+        start(3, 10);
+
+        assertThat(scan(SCANNED, "k")).isEmpty();
+        assertThat(count("scan_requests_total")).as("three steps at two owners").isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, 2", "17, 3"})
+    @Tag("full")
+    void manyMembersKeepTheSecondStepNarrow(int members, int steps) {
+        start(members, 10);
+
+        assertThat(scan(SCANNED, "")).isEmpty();
+        assertThat(Collections.max(requests.values())).isEqualTo(steps);
+    }
+
+    @Test
     @Tag("full")
     void tombstonesLimitAStepAsKeysDo() {
         start(30, 10);
@@ -208,7 +237,7 @@ class ScanTracesTest {
         int before = storageScans();
 
         assertThat(scan(SCANNED, "")).containsExactlyInAnyOrderElementsOf(keys);
-        assertThat(storageScans() - before).as("four steps at two owners").isLessThanOrEqualTo(8);
+        assertThat(storageScans() - before).as("two steps at two owners").isLessThanOrEqualTo(4);
     }
 
     private int storageScans() {

@@ -170,6 +170,7 @@ public final class ScanCoordinator {
         private final KeyHash start;
         private KeyHash next;
         private int slotsAtOnce;
+        private int steps;
         private final boolean byOwner = node.ring().state().allows(Feature.SCANS_BY_OWNER);
         private boolean withinASlot;
         private boolean finished;
@@ -215,6 +216,7 @@ public final class ScanCoordinator {
                 answer(tokens.seal(identity, next));
                 return;
             }
+            steps++;
             List<PeerRequest.ScanPage> requests = new ArrayList<>();
             for (KeyHash first = next; requests.size() < slotsAtOnce; ) {
                 KeyHash endOfSlot = first.lastOfSlot(node.table().log2Slots());
@@ -340,8 +342,7 @@ public final class ScanCoordinator {
                     shownBytes, slots.stream().mapToLong(PageAttempt::bytesOf).sum());
             long forKeys = found == 0 ? Long.MAX_VALUE : (long) keysOfAStep() * slots.size() / found;
             long forBytes = (PageEntries.MAX_BYTES - page.bytes()) * slots.size() / Math.max(1, foundBytes);
-            int predictable = Math.max(fittingSlots, MAX_WIDENING * slots.size());
-            int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), predictable));
+            int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), widestAfter(slots.size())));
             if (byOwner) {
                 // Ended records show no key and have no bytes, but a step holds and merges them all.
                 int received = slots.stream()
@@ -354,6 +355,18 @@ public final class ScanCoordinator {
             return needed <= LARGE_SLOTS_AT_ONCE
                     ? needed
                     : Math.min(needed, Math.max(LARGE_SLOTS_AT_ONCE, slotsWith(RECORDS_OF_SMALL_SLOTS)));
+        }
+
+        /**
+         * Where the first step could already ask every member, more slots bring no more answers, and each has a limited size. A wrong guess still makes
+         * owners read in vain, so a page risks it once, and not with a prefix, which hides the records that they pass.
+         */
+        private int widestAfter(int slots) {
+            boolean isFirstSample =
+                    steps == 1 && slots == LARGE_SLOTS_AT_ONCE && scan.prefix().isEmpty();
+            return byOwner && isFirstSample && node.table().members().size() <= LARGE_SLOTS_AT_ONCE
+                    ? PeerRequest.ScanSlots.MAX_RANGES
+                    : Math.max(fittingSlots, MAX_WIDENING * slots);
         }
 
         private void take(SlotPage slot, KeyHash coveredTo) {
