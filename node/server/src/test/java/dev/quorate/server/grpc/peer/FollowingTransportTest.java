@@ -250,6 +250,8 @@ class FollowingTransportTest {
                 .isEqualTo(PeerTransport.NOT_SENT);
         streamTime.pass(Duration.ofSeconds(10));
         awaitLossOf(relayed);
+        int streams = peer.streams.get();
+        await("another attempt to connect").until(() -> peer.streams.get() > streams);
 
         peer.cutOff = false;
         await().until(this::isReachable);

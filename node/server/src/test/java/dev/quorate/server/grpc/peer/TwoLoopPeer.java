@@ -46,7 +46,7 @@ final class TwoLoopPeer implements ServerInterceptor {
     final AtomicInteger streams = new AtomicInteger();
     /** The number in its greetings. */
     volatile int claimedLoops = 2;
-    /** Its answers are lost, and its connections stay open. */
+    /** Its answers are lost, and its connections stay open. New streams fail: with a clock that stands, they would wait for their greeting for ever. */
     volatile boolean cutOff;
     /** No stream to the second loop can be opened. */
     volatile boolean secondLoopRefuses;
@@ -125,7 +125,7 @@ final class TwoLoopPeer implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         streams.incrementAndGet();
-        if (secondLoopRefuses && !first.isCurrent()) {
+        if (cutOff || (secondLoopRefuses && !first.isCurrent())) {
             call.close(Status.UNAVAILABLE, new Metadata());
             return new ServerCall.Listener<>() {};
         }
