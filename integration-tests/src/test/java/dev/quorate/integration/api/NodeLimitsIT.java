@@ -23,6 +23,10 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,9 +55,11 @@ final class NodeLimitsIT {
     @TempDir
     private Path folder;
 
+    private final HttpClient http = HttpClient.newHttpClient();
     private Cluster cluster;
     private ClusterNode node;
     private OwnConnection.ConnectionSource source;
+    private URI metrics;
     private int keys;
 
     @AfterEach
@@ -132,7 +138,7 @@ final class NodeLimitsIT {
         awaitUnderWay(6660, pipelines);
         late.put(64, number -> put(REGISTERS, number % 16, value));
         assertThat(firstOutcome(late)).isEqualTo(OVERLOADED);
-        assertThat(node.metric("admission_bytes"))
+        assertThat(metric("admission_bytes"))
                 .as("less than one request is left")
                 .isBetween(64.0 * MIB - 10_100, 64.0 * MIB);
         node.heal();
@@ -170,9 +176,9 @@ final class NodeLimitsIT {
         awaitUnderWay(400 * 32, connections);
         sparingly("all operations are under way").pollInSameThread().until(() -> {
             connections.forEach(connection -> connection.put(8, number -> smallPut()));
-            return node.metric("operations_in_flight") >= 16_384;
+            return metric("operations_in_flight") >= 16_384;
         });
-        assertThat(node.metric("operations_in_flight")).isLessThan(16_384 + 15);
+        assertThat(metric("operations_in_flight")).isLessThan(16_384 + 15);
         node.heal();
 
         sparingly("all puts have ended").until(() -> outcomesOf(connections).size() >= keys);
@@ -203,8 +209,8 @@ final class NodeLimitsIT {
             awaitUnderWay(full * 32, connections);
         }
 
-        assertThat(node.metric("admission_limit_bytes")).isEqualTo(480.0 * MIB);
-        assertThat(node.metric("admission_bytes")).isBetween(479.0 * MIB, 480.0 * MIB);
+        assertThat(metric("admission_limit_bytes")).isEqualTo(480.0 * MIB);
+        assertThat(metric("admission_bytes")).isBetween(479.0 * MIB, 480.0 * MIB);
     }
 
     private void startWithOneLoop() throws IOException {
@@ -215,10 +221,24 @@ final class NodeLimitsIT {
     private void start(String replication, String jvmOptions, String loops) throws IOException {
         ClusterPlan plan = ClusterPlan.of(1, Trial.SEED)
                 .withSlots(1024)
-                .withSettings("replication: {maxTimeout: 5m" + replication + "}\n");
+                .withSettings("replication: {maxTimeout: 5m" + replication + "}\nmetrics: {listen: '127.0.0.1:0'}\n");
         cluster = ProductionNodes.start(folder, plan, jvmOptions, "QUORATE_LOOPS=" + loops);
         node = cluster.node(1);
         source = new OwnConnection.ConnectionSource(cluster);
+        metrics = URI.create("http://" + node.status().getMonitoringAddress() + "/metrics");
+    }
+
+    /** Not from the admin port, whose answers take some of the memory that these tests fill to its limit. */
+    private double metric(String name) {
+        HttpRequest request =
+                HttpRequest.newBuilder(metrics).timeout(Patience.LIMIT).build();
+        // The port closes a connection after ten seconds, which a busy node may need for the page.
+        HttpResponse<String> page = sparingly("a page of metrics")
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> http.send(request, HttpResponse.BodyHandlers.ofString()),
+                        answer -> answer.statusCode() == 200);
+        return node.metricIn(page.body(), name);
     }
 
     /** A few at a time, since a handshake has only ten seconds. */
@@ -238,12 +258,12 @@ final class NodeLimitsIT {
 
     private void awaitUnderWay(int operations, List<OwnConnection> connections) {
         sparingly(operations + " operations are under way")
-                .until(() -> node.metric("operations_in_flight") >= operations
+                .until(() -> metric("operations_in_flight") >= operations
                         || !outcomesOf(connections).isEmpty());
         assertThat(outcomesOf(connections).stream().distinct())
                 .as("outcomes while the disk is stalled")
                 .isEmpty();
-        assertThat(node.metric("operations_in_flight")).isEqualTo(operations);
+        assertThat(metric("operations_in_flight")).isEqualTo(operations);
     }
 
     private static String firstOutcome(OwnConnection connection) {

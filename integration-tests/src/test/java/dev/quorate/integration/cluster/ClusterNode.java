@@ -375,6 +375,11 @@ public final class ClusterNode {
                 .withDeadlineAfter(Patience.LIMIT)
                 .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
                 .getText());
+        return metricIn(text, name);
+    }
+
+    /** The same from a page of this node's metrics. */
+    public double metricIn(String text, String name) {
         String begin = "quorate_" + name + " ";
         return text.lines()
                 .filter(line -> line.startsWith(begin))
